@@ -13,6 +13,11 @@ export class ServedPartitions implements Partitions {
     this.#metadata = metadata;
   }
 
+  /** The simulation delays the messages of single logs here. */
+  get peerListener(): PartitionRegistry['peerListener'] {
+    return this.#registry.peerListener;
+  }
+
   get(topicId: string, index: number): Partition | undefined {
     const replica = this.#registry.get(topicId, index);
     if (replica !== undefined) return replica;

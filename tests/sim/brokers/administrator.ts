@@ -16,7 +16,7 @@ import {
 import { check } from '../violation';
 import { accept, SimulatedClient } from './client';
 import { LostError } from './connection';
-import type { TopicPlan } from './plan';
+import { brokerIdsOf, type TopicPlan } from './plan';
 
 const TIMEOUT_MS = 2_000;
 const TOPIC = 2;
@@ -79,7 +79,7 @@ export class Administrator extends SimulatedClient {
   /** Creates and deletes a topic; every later question must agree with the answers. */
   async playTopic(name: string): Promise<void> {
     const { plan } = this.scene;
-    const replicas = Math.min(3, plan.nodes.length);
+    const replicas = Math.min(3, brokerIdsOf(plan).length);
     // A broker without contact to the others answers from old metadata.
     const isCalm = plan.features === undefined && Object.values(plan.faultEveryMs).every((ms) => ms === 0);
     const knowsAll = plan.nodes.length === 1 || isCalm;
@@ -102,7 +102,7 @@ export class Administrator extends SimulatedClient {
    * succeeds would hide what brokers remember wrongly of such a request.
    */
   async playHastily(name: string): Promise<void> {
-    const replicationFactor = Math.min(3, this.scene.plan.nodes.length);
+    const replicationFactor = Math.min(3, brokerIdsOf(this.scene.plan).length);
     const topic = { name, numPartitions: 1, replicationFactor, assignments: [], configs: [] };
     const creation = { request: CreateTopicsRequest, response: CreateTopicsResponse };
     const deletion = { request: DeleteTopicsRequest, response: DeleteTopicsResponse };
@@ -150,7 +150,7 @@ export class Administrator extends SimulatedClient {
     }
   }
 
-  /** Retention ends with the storm, so that it leaves records for the audit. */
+  /** Retention comes and goes. It ends with the storm, so that it leaves records for the audit. */
   async playRetention(): Promise<void> {
     const { random, scene } = this;
     const [key, limit] = random.pick([
@@ -158,9 +158,13 @@ export class Administrator extends SimulatedClient {
       ['retention.ms', '800'],
       ['retention.bytes', '30000'],
     ] as const);
-    for (const { name } of scene.plan.topics) await this.#configure(name, { [key]: limit });
-    while (scene.phase === 'storm') await scene.pause(50);
-    for (const { name } of scene.plan.topics) await this.#configure(name, { [key]: '-1' });
+    const isOver = (): boolean => scene.phase !== 'storm';
+    while (!isOver()) {
+      for (const { name } of scene.plan.topics) await this.#configure(name, { [key]: limit });
+      await scene.until(isOver, random.exponential(1_500));
+      for (const { name } of scene.plan.topics) await this.#configure(name, { [key]: '-1' });
+      await scene.until(isOver, random.exponential(500));
+    }
   }
 
   async #deleteRecords(name: string, index: number): Promise<void> {

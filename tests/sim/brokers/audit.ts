@@ -5,14 +5,14 @@ import { check } from '../violation';
 import { disagreement, producerDisagreement } from './agreement';
 import { LeaderTurns } from './leader-turns';
 import type { SimulatedNode } from './node';
-import { brokerIdsOf } from './plan';
+import { brokerIdsOf, topicNamesOf } from './plan';
 import { Reader } from './reader';
 import { compareReplicas } from './replicas';
 import type { Scene } from './scene';
 import type { ShareGroup } from './share-group';
 import { ShareMember } from './share-member';
 import { verifyReplicas } from './verification';
-import { within } from './within';
+import { CALM_MS_MAX, within } from './within';
 
 const POLL_MS = 20;
 
@@ -25,11 +25,11 @@ export async function audit(
   const agreed = async (): Promise<void> => {
     while (disagreement(nodes) !== null) await scene.pause(POLL_MS);
   };
-  if (plan.movedFactors !== undefined)
-    await within(scene, agreed(), () => `all moves end: ${disagreement(nodes)}`);
+  if (plan.movedFactors !== undefined || plan.changingTopics?.length)
+    await within(scene, agreed(), () => `all moves and changes of topics end: ${disagreement(nodes)}`);
+  if (plan.features?.length) await scene.demand('hanging:', () => openTransactionIn(nodes), CALM_MS_MAX);
   const auditor = new Reader(scene, 'auditor');
-  const names = [...plan.topics.map(({ name }) => name), ...plan.fleetingNames];
-  for (const name of names) await within(scene, auditor.readAll(name), () => `${name} is read`);
+  for (const name of topicNamesOf(plan)) await within(scene, auditor.readAll(name), () => `${name} is read`);
   for (const group of shareGroups) {
     const drained = new ShareMember(group, `${group.groupId}.last`).drain();
     await within(scene, drained, () => `${group.groupId} gets ${group.firstOwed()}`);
@@ -39,6 +39,8 @@ export async function audit(
       await within(scene, auditor.findLeaders(name, nodeId), () => `node ${nodeId} knows who leads ${name}`);
   }
   await within(scene, agreed(), () => `all brokers have the same metadata: ${disagreement(nodes)}`);
+  scene.topics.check(nodes[0]!.broker!.services.metadata.image, scene.nowMs);
+  for (const finalCheck of scene.finalChecks) await within(scene, finalCheck(), () => 'a final check ends');
   const difference = producerDisagreement(nodes);
   check(difference === null, () => `agreement: ${difference}`);
   await compareReplicas(
@@ -61,6 +63,19 @@ export async function audit(
   await restartAll(scene, nodes);
   await within(scene, agreed(), () => `the brokers return after a restart: ${disagreement(nodes)}`);
   await turns.run();
+}
+
+/** Also in the offsets topic, where no reader would notice it. */
+function openTransactionIn(nodes: readonly SimulatedNode[]): string | null {
+  for (const replica of nodes.flatMap(({ broker }) => broker?.upkeep.replicas() ?? [])) {
+    if (!replica.isReady) continue;
+    const open = [...replica.describeProducers()].find(
+      ({ transactionStartOffset }) => transactionStartOffset >= 0,
+    );
+    if (open !== undefined)
+      return `the transaction of producer ${open.producerId} from offset ${open.transactionStartOffset} of ${replica.name} never ends`;
+  }
+  return null;
 }
 
 async function restartAll(scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> {

@@ -95,6 +95,8 @@ export class SimulatedClient {
   ): Promise<ValueOf<Message<Response>>> {
     this.scene.operations++;
     const version = this.versionOf(exchange.request, versionMin, versionMax);
+    if (this.scene.holdRequest !== null) connection.maybeHold(exchange.request.name, this.scene.holdRequest);
+    if (this.scene.has('longTimeouts')) this.scene.coverage.acted('longTimeouts', null);
     return connection.request(exchange, version, body, this.scene.plan.answerMs + waitMs);
   }
 
@@ -140,12 +142,23 @@ export class SimulatedClient {
       try {
         return await attempt();
       } catch (error) {
-        if (!(error instanceof LostError) && !(error instanceof ResponseError && error.mayHelpLater))
-          throw error;
+        if (!isRetriable(error)) throw error;
       }
+      this.onRetry();
       await this.scene.rest(RETRY_PAUSE_MS);
     }
     return null;
+  }
+
+  protected onRetry(): void {}
+
+  /** Makes one attempt, and ignores the errors after which `insist` would retry. */
+  async once(attempt: () => Promise<void>): Promise<void> {
+    try {
+      await attempt();
+    } catch (error) {
+      if (!isRetriable(error)) throw error;
+    }
   }
 
   /** A broker's view of a topic; null when the broker does not know it. @throws LostError, ResponseError */
@@ -222,6 +235,9 @@ export class ResponseError extends Error {
     return errorOf(this.errorCode)?.retriable === true || this.errorCode === ErrorCode.KAFKA_STORAGE_ERROR;
   }
 }
+
+const isRetriable = (error: unknown): boolean =>
+  error instanceof LostError || (error instanceof ResponseError && error.mayHelpLater);
 
 /**
  * @throws ResponseError for a code that clients expect while there are faults; any other one is a violation.

@@ -22,6 +22,8 @@ export interface Stored {
 export class CommitRegisters {
   private readonly registers = new Map<string, Map<string, Commit>>();
 
+  constructor(private readonly invariant = 'positions') {}
+
   /** `metadata` names the commit and is used once. */
   begin(key: string, offset: number, metadata: string, nowMs: number, owner: string | null = null): Commit {
     const commit = { offset, beganMs: nowMs, endedMs: Number.POSITIVE_INFINITY, isRefused: false, owner };
@@ -48,20 +50,21 @@ export class CommitRegisters {
     if (stored.offset < 0) {
       check(
         overwritten.length === 0,
-        () => `positions: ${key}: ${overwritten.length} commits were answered, none is stored`,
+        () => `${this.invariant}: ${key}: ${overwritten.length} commits were answered, none is stored`,
       );
       return;
     }
     const found = register.get(stored.metadata);
     check(
       found !== undefined && found.offset === stored.offset && !found.isRefused,
-      () => `positions: ${key}: ${stored.offset} (${stored.metadata}) is stored, which nobody committed`,
+      () =>
+        `${this.invariant}: ${key}: ${stored.offset} (${stored.metadata}) is stored, which nobody committed`,
     );
     const later = overwritten.find((commit) => commit.beganMs > found.endedMs);
     check(
       later === undefined,
       () =>
-        `positions: ${key}: ${stored.offset} (${stored.metadata}) is stored, ${later?.offset} was committed after it`,
+        `${this.invariant}: ${key}: ${stored.offset} (${stored.metadata}) is stored, ${later?.offset} was committed after it`,
     );
     const higher = overwritten.find(
       ({ offset, owner }) => owner !== null && owner !== found.owner && offset > found.offset,
@@ -69,7 +72,7 @@ export class CommitRegisters {
     check(
       higher === undefined,
       () =>
-        `positions: ${key} went back from ${higher?.offset} to ${stored.offset}, which an earlier owner committed`,
+        `${this.invariant}: ${key} went back from ${higher?.offset} to ${stored.offset}, which an earlier owner committed`,
     );
   }
 }

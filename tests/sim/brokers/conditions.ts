@@ -1,4 +1,5 @@
 /** Conditions of the machines that come and go during a storm, beside its faults. */
+import { laggingMetadata, leaderChanges, lostControllers, slowLogs, slowMessages } from './delays';
 import type { Feature } from './features';
 import type { SimulatedNode } from './node';
 import type { Scene } from './scene';
@@ -79,13 +80,23 @@ const CONDITIONS = { rebuilds, slowReads, longTurns, finiteDisks } satisfies Par
   Record<Feature, Condition>
 >;
 
+/** One of each runs for the whole cluster. */
+const CLUSTER_CONDITIONS = {
+  laggingMetadata,
+  leaderChanges,
+  lostControllers,
+  slowLogs,
+  slowMessages,
+} satisfies Partial<Record<Feature, unknown>>;
+
 export async function playConditions(scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> {
-  const chosen = Object.entries(CONDITIONS).filter(([feature]) => scene.has(feature as Feature));
-  await Promise.all(
-    chosen.flatMap(([, condition]) =>
-      nodes.map(async (node) => {
-        while (scene.phase === 'storm') await condition(scene, node, nodes);
-      }),
-    ),
-  );
+  const chosen = <T>(conditions: Readonly<Record<string, T>>): T[] =>
+    Object.entries(conditions).flatMap(([feature, one]) => (scene.has(feature as Feature) ? [one] : []));
+  const repeat = async (play: () => Promise<void>): Promise<void> => {
+    while (scene.phase === 'storm') await play();
+  };
+  await Promise.all([
+    ...chosen(CONDITIONS).flatMap((one) => nodes.map((node) => repeat(() => one(scene, node, nodes)))),
+    ...chosen(CLUSTER_CONDITIONS).map((one) => repeat(() => one(scene, nodes))),
+  ]);
 }

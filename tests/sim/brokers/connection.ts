@@ -43,6 +43,8 @@ export class SimulatedConnection implements StreamHandler {
   readonly #memory = Buffer.allocUnsafe(READ_MEMORY_BYTES);
   readonly #requests: Query[] = [];
   #stream: Stream | null = null;
+  /** What is still to happen to the stream, while a request is held back. */
+  #held: (() => void)[] | null = null;
   #received = NO_BYTES;
   #correlationId = 0;
   #isClosed = false;
@@ -126,9 +128,20 @@ export class SimulatedConnection implements StreamHandler {
     if (!this.#isClosed) this.#send(request, version, body);
   }
 
+  /** If `hold` takes the next request, that and all later ones arrive late, even after this end has closed. */
+  maybeHold(name: string, hold: (name: string, release: () => void) => boolean): void {
+    const held: (() => void)[] = [];
+    const release = (): void => {
+      this.#held = null;
+      for (const step of held) step();
+    };
+    if (this.#held === null && !this.#isClosed && hold(name, release)) this.#held = held;
+  }
+
   close(): void {
     if (this.#isClosed) return;
-    this.#stream?.destroy();
+    if (this.#held === null) this.#stream?.destroy();
+    else this.#held.push(() => this.#stream!.destroy());
     this.#end();
   }
 
@@ -169,7 +182,9 @@ export class SimulatedConnection implements StreamHandler {
     body: InputOf<Message<Request>>,
   ): number {
     const header = { correlationId: ++this.#correlationId, clientId: this.#clientId };
-    this.#stream!.write(encodeRequest(request, version, header, body), () => {});
+    const buffers = encodeRequest(request, version, header, body);
+    if (this.#held === null) this.#stream!.write(buffers, () => {});
+    else this.#held.push(() => this.#stream!.write(buffers, () => {}));
     return header.correlationId;
   }
 

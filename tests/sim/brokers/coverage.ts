@@ -9,10 +9,12 @@ export class Coverage {
   /** The replicas whose log was replaced by a copy, as `TOPIC-INDEX on NODE`. */
   readonly rebuilt = new Set<string>();
   readonly #byPartition = new Map<string, Set<Feature>>();
+  readonly #everywhere = new Set<Feature>();
   readonly #events: Record<string, number> = {};
 
-  /** The feature had an effect on the partition, which is named `TOPIC-INDEX`. */
-  acted(feature: Feature, partition: string): void {
+  /** The feature had an effect on the partition, which is named `TOPIC-INDEX`, or with null on the whole cluster. */
+  acted(feature: Feature, partition: string | null): void {
+    if (partition === null) return void this.#everywhere.add(feature);
     const features = this.#byPartition.get(partition);
     if (features === undefined) this.#byPartition.set(partition, new Set([feature]));
     else features.add(feature);
@@ -25,7 +27,8 @@ export class Coverage {
   /** The events, and for each pair of features the number of partitions on which both acted. */
   counts(): Counts {
     const counts = { ...this.#events };
-    for (const features of this.#byPartition.values()) {
+    for (const own of this.#byPartition.values()) {
+      const features = new Set([...own, ...this.#everywhere]);
       for (const one of features) {
         for (const other of features)
           if (one <= other) counts[pairKey(one, other)] = (counts[pairKey(one, other)] ?? 0) + 1;

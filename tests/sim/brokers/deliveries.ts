@@ -22,6 +22,8 @@ export interface Delivery {
   lockedUntilMs: number;
   /** Who got the record during the lock. */
   takenBy: string | null;
+  /** Its member has sent an acknowledgement that ends the lock. */
+  isSettling: boolean;
 }
 
 interface Confirmation {
@@ -76,8 +78,17 @@ export class Deliveries {
     outcome.deliveries.push(delivery);
   }
 
+  /** The later delivery to another member that keeps the record in flight, so that only that member may acknowledge it. */
+  rivalOf({ count, load, offset, to }: Delivery): Delivery | null {
+    const last = this.outcomes.get(offset)?.deliveries.at(-1);
+    if (last === undefined || last.to === to || last.load !== load || last.count <= count) return null;
+    return last.isSettling || last.count + this.lostResponses >= this.countMax ? null : last;
+  }
+
   /** An acknowledgement is about to be sent. */
-  settling({ offset }: Delivery, type: number): void {
+  settling(delivery: Delivery, type: number): void {
+    const { offset } = delivery;
+    delivery.isSettling = true;
     if (type !== AcknowledgeType.release) this.outcomes.get(offset)!.mayBeFinal = true;
     if (type === AcknowledgeType.accept) this.outcomes.get(offset)!.mayBeAccepted = true;
   }

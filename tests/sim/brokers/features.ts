@@ -1,7 +1,8 @@
 /** What a seed of the general plan switches on independently, and the rare events that its runs must reach. */
 import type { FaultKind } from './plan';
 
-export const FEATURES = [
+/** Work, operations and faults. */
+export const BASIC_FEATURES = [
   'longTransactions',
   'abortedTransactions',
   'abandonedTransactions',
@@ -30,6 +31,30 @@ export const FEATURES = [
   'slowReads',
   'longTurns',
 ] as const;
+
+/** Rivals on one identity, metadata that lags, and delays of single logs or messages (contention-plan.ts). */
+export const CONTENTION_FEATURES = [
+  'rivalProducers',
+  'rivalStaticMembers',
+  'removedMembers',
+  'rivalShareMembers',
+  'rivalRegistrars',
+  'rivalAdministrators',
+  'crowdedCoordinator',
+  'noPauses',
+  'longTimeouts',
+  'dedicatedControllers',
+  'lostControllers',
+  'laggingMetadata',
+  'belowMinInSync',
+  'topicChanges',
+  'recreatedTopics',
+  'leaderChanges',
+  'slowLogs',
+  'slowMessages',
+] as const;
+
+export const FEATURES = [...BASIC_FEATURES, ...CONTENTION_FEATURES] as const;
 export type Feature = (typeof FEATURES)[number];
 
 export const FEATURE_OF_FAULT: Readonly<Record<FaultKind, Feature>> = {
@@ -62,5 +87,8 @@ export const EVENTS = [
   'a rebuilt replica leads',
   'a rebuilt replica detects a duplicate batch',
   'a backup is cut inside an open transaction',
+  'a broker with old metadata leads',
+  'a broker with old metadata coordinates transactions',
+  'a transaction commits while its topics change',
 ] as const;
 export type RareEvent = (typeof EVENTS)[number];

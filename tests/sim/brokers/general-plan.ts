@@ -4,7 +4,8 @@ import { backUpAndRestore } from '../copies/history';
 import { SeededRandom } from '../random';
 import { withShortage } from '../shortage/host';
 import { actedOn } from './conditions';
-import { FEATURE_OF_FAULT, FEATURES, type Feature } from './features';
+import { withContention } from './contention-plan';
+import { BASIC_FEATURES, CONTENTION_FEATURES, FEATURE_OF_FAULT, type Feature } from './features';
 import { drawPlan, FAULTS, type FaultKind, type Plan } from './plan';
 import { drawSharePlan } from './share-plan';
 
@@ -28,15 +29,30 @@ const RARE: readonly Feature[] = [
   'clockFaults',
   'finiteDisks',
   'shortage',
+  'rivalStaticMembers',
+  'removedMembers',
+  'rivalRegistrars',
+  'crowdedCoordinator',
+  'noPauses',
+  'dedicatedControllers',
+  'belowMinInSync',
+  'slowLogs',
+  'slowMessages',
 ];
 const DELETE_RETENTIONS = ['0', '300', '86400000'];
 const MIB = String(1 << 20);
 
 export function drawGeneralPlan(seed: number, omitted: readonly Feature[] = []): Plan {
-  const random = new SeededRandom(seed);
-  const features = FEATURES.filter(
-    (feature) => random.chance(RARE.includes(feature) ? RARE_CHANCE : CHANCE) && !omitted.includes(feature),
-  );
+  const draw = (all: readonly Feature[], random: SeededRandom): Feature[] =>
+    all.filter(
+      (feature) => random.chance(RARE.includes(feature) ? RARE_CHANCE : CHANCE) && !omitted.includes(feature),
+    );
+  const [random, other] = [new SeededRandom(seed), new SeededRandom(seed).split()];
+  const features = [...draw(BASIC_FEATURES, random), ...draw(CONTENTION_FEATURES, other)];
+  return withContention(drawBasicPlan(seed, features, random), other);
+}
+
+function drawBasicPlan(seed: number, features: readonly Feature[], random: SeededRandom): Plan {
   const has: Has = (feature) => features.includes(feature);
   const nodeCount = random.pick([1, 2, 3, 3, 3, 4, 4, 5]);
   const base = drawPlan(seed, random, nodeCount);

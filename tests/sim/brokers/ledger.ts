@@ -18,6 +18,7 @@ import {
 } from '../../../protocol/batch';
 import { check } from '../violation';
 import { CompactionModel, type SentRecord } from './compaction-model';
+import { retentionMsOf, SettingsModel } from './settings-model';
 
 /** The partition that a record was sent to. */
 export interface Location {
@@ -70,6 +71,7 @@ export class PartitionLedger {
   readonly promised = new Map<number, Promised>();
   readonly sent = new Map<string, SentRecord>();
   readonly compaction: CompactionModel;
+  readonly settings = new SettingsModel();
   /** The records that a reader has found to be removed by compaction. */
   readonly compacted = new Set<SentRecord>();
   /** By producer id: the last batch of each idempotent producer, if it was acknowledged. */
@@ -107,7 +109,8 @@ export class PartitionLedger {
 
   mayBeCompacted(offset: number): boolean {
     const record = this.recordAt(offset);
-    return this.cleanup.mayCompact && (record === undefined || this.compaction.mayRemove(record, offset));
+    if (!this.cleanup.mayCompact || !this.settings.mayCompactAt(offset)) return false;
+    return record === undefined || this.compaction.mayRemove(record, offset);
   }
 
   /** Checks the result of a read and records it. Returns the offset to read from next. */
@@ -119,7 +122,7 @@ export class PartitionLedger {
       startOffset <= stableOffset && stableOffset <= highWatermark,
       () => `bounds: ${name}: start ${startOffset}, stable ${stableOffset}, high watermark ${highWatermark}`,
     );
-    if (this.hasRetention) this.#retained(startOffset, reading.clockMsMax);
+    this.checkRetention(startOffset, reading.clockMsMax);
     check(
       startOffset >= reading.startOffsetMin && startOffset <= this.startOffsetRequested,
       () =>
@@ -194,16 +197,18 @@ export class PartitionLedger {
     return lost;
   }
 
-  #retained(startOffset: number, clockMsMax: number): void {
+  /** A leader's log starts at `startOffset`. No clock of a broker is beyond `clockMsMax`. */
+  checkRetention(startOffset: number, clockMsMax: number): void {
+    if (!this.hasRetention) return;
     for (; this.startOffsetRequested < startOffset; this.startOffsetRequested++) {
       const offset = this.startOffsetRequested;
       const record = this.recordAt(offset);
+      const retentionMs = Math.max(this.cleanup.retentionMs, this.settings.retentionMsAt(offset));
       this.isShortenedByRetention = true;
       check(
-        record === undefined ||
-          clockMsMax - record.timestamp > this.cleanup.retentionMs ||
-          this.mayBeCompacted(offset),
-        () => `log-start: ${this.name}: retention has deleted offset ${offset} too early`,
+        record === undefined || clockMsMax - record.timestamp > retentionMs || this.mayBeCompacted(offset),
+        () =>
+          `log-start: ${this.name}: retention has deleted offset ${offset}, which is kept for ${retentionMs} ms`,
       );
     }
   }
@@ -361,10 +366,11 @@ export class Ledger {
   /** These settings of a topic are about to be requested. */
   configured(topicName: string, configs: Readonly<Record<string, string>>): void {
     const cleanup = this.cleanupOf(topicName);
-    const retentionMs = Number(configs['retention.ms']);
     if (configs['cleanup.policy']?.includes('compact')) cleanup.mayCompact = true;
     if (Number(configs['delete.retention.ms']) < DAY_MS) cleanup.mayDropTombstones = true;
-    if (retentionMs >= 0) cleanup.retentionMs = Math.min(cleanup.retentionMs, retentionMs);
-    if (Number(configs['retention.bytes']) >= 0) cleanup.retentionMs = Number.NEGATIVE_INFINITY;
+    cleanup.retentionMs = Math.min(
+      cleanup.retentionMs,
+      retentionMsOf((key) => configs[key]),
+    );
   }
 }

@@ -14,6 +14,7 @@ import {
 import { SimulatedClient } from './client';
 import { LostError } from './connection';
 import { targetOf } from './direct-writer';
+import { brokerIdsOf } from './plan';
 import { PlainProducer } from './producer';
 
 const timeoutMs = 200;
@@ -60,11 +61,11 @@ export class Mover extends SimulatedClient {
 
   async #move(): Promise<void> {
     const { random } = this;
-    const { brokerSettings, movedFactors, nodes, topics } = this.scene.plan;
+    const { brokerSettings, movedFactors, topics } = this.scene.plan;
     const [internalName, setting] = random.pick(INTERNAL_TOPICS.filter(([, key]) => key in brokerSettings));
     const internal = { name: internalName, partitions: Number(brokerSettings[setting]) };
     const { name, partitions } = random.chance(0.4) ? internal : random.pick(topics);
-    const left = nodes.map(({ nodeId }) => nodeId);
+    const left = brokerIdsOf(this.scene.plan);
     const drawn = Array.from(
       { length: random.pick(movedFactors!) },
       () => left.splice(random.below(left.length), 1)[0]!,

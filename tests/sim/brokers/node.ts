@@ -31,6 +31,8 @@ export class SimulatedNode {
   starts = 0;
   /** The budget of each of its processes that was short of memory. */
   readonly fullBudgets: MemoryBudget[] = [];
+  /** Each is called once, before the next orderly stop begins. */
+  readonly beforeStop: (() => void)[] = [];
   #life = 0;
   #state: 'running' | 'down' | 'held' = 'down';
   /** Ends waits for a process that has died. */
@@ -198,6 +200,7 @@ export class SimulatedNode {
     const life = this.#life;
     if (broker === null) return false;
     this.note(() => 'stops');
+    for (const prepare of this.beforeStop.splice(0)) prepare();
     const sinceMs = this.#scene.nowMs;
     this.broker = null;
     const death = new Promise<void>((died) => {

@@ -1,5 +1,8 @@
 /** Watches the replicas for the features and rare events that no client can see. It changes nothing that they do. */
-import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../../src/metadata/internal-topics';
+import {
+  CONSUMER_OFFSETS_TOPIC_NAME,
+  TRANSACTION_STATE_TOPIC_NAME,
+} from '../../../src/metadata/internal-topics';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { SimulatedNode } from './node';
 import type { Scene } from './scene';
@@ -10,7 +13,7 @@ export class Observer {
   readonly #scene: Scene;
   readonly #seen = new WeakMap<
     PartitionReplica,
-    Pick<PartitionReplica, 'config' | 'replicas' | 'startOffset'>
+    Pick<PartitionReplica, 'config' | 'isReady' | 'replicas' | 'startOffset'>
   >();
   /** Whether each transaction that a copy has cut was aborted, which is known only later. */
   readonly #cuts: (() => boolean)[] = [];
@@ -21,15 +24,27 @@ export class Observer {
 
   look(nodes: readonly SimulatedNode[]): void {
     const { coverage } = this.#scene;
-    for (const { broker, plan } of nodes) {
+    const offsetOf = ({ broker }: SimulatedNode): number => broker?.services.metadata.image.endOffset ?? 0;
+    const newestOffset = Math.max(...nodes.map(offsetOf));
+    for (const node of nodes) {
+      const { broker, isBroker, plan } = node;
+      if (!isBroker) coverage.acted('dedicatedControllers', null);
       for (const replica of broker?.upkeep.replicas() ?? []) {
         const { config, name, producers, replicas, startOffset } = replica;
         const seen = this.#seen.get(replica);
-        this.#seen.set(replica, { config, replicas, startOffset });
+        const { isReady } = replica;
+        this.#seen.set(replica, { config, isReady, replicas, startOffset });
         if (seen === undefined) {
           this.#watchReads(replica);
           this.#watchReplication(replica, plan.nodeId);
           continue;
+        }
+        if (isReady && replica.inSyncReplicas.length < Math.min(config.minInsyncReplicas, replicas.length))
+          coverage.acted('belowMinInSync', name);
+        if (isReady && !seen.isReady && offsetOf(node) < newestOffset) {
+          if (replica.topicName === TRANSACTION_STATE_TOPIC_NAME)
+            coverage.occurred('a broker with old metadata coordinates transactions');
+          else if (!name.startsWith('_')) coverage.occurred('a broker with old metadata leads');
         }
         if (replicas.length !== seen.replicas.length) coverage.acted('moves', name);
         if (seen.replicas.length === 1 && replicas.length > 1)

@@ -38,6 +38,23 @@ export interface ShareGroupPlan {
   readonly deadLetters: 'headers' | 'records' | null;
 }
 
+/** It is created, enlarged and altered during the storm. */
+export interface ChangingTopic {
+  readonly name: string;
+  /** It is also deleted and created again. */
+  readonly isDeleted: boolean;
+}
+
+/** A group whose two members compete for one place. */
+export interface RivalGroup {
+  readonly protocol: 'classic' | 'consumer';
+  /** They share an instance id. */
+  readonly isStatic: boolean;
+}
+
+/** Longer than any run may wait for progress, so that a request fails the run unless it gets its response earlier. */
+export const LONG_TIMEOUT_MS = 120_000;
+
 /** Kinds of faults. Each has a mean time between two of them, in milliseconds; 0: none in this run. */
 export const FAULTS = [
   'powerCut',
@@ -74,11 +91,12 @@ export interface Plan {
   readonly topics: readonly TopicPlan[];
   /** Names of topics that are created and deleted. */
   readonly fleetingNames: readonly string[];
+  readonly changingTopics?: readonly ChangingTopic[];
   readonly stormMs: number;
   readonly faultEveryMs: Readonly<Record<FaultKind, number>>;
   readonly idempotentProducers: number;
   readonly plainProducers: number;
-  /** Producers for each transactional id: with two, one of them is a zombie. */
+  /** Producers for each transactional id: with several, each fences the others. */
   readonly transactionalProducers: readonly number[];
   readonly readers: number;
   /** Members of each consumer group. */
@@ -89,12 +107,17 @@ export interface Plan {
   readonly applications: readonly number[];
   /** They read the first topic, in runs of their own (share-plan.ts). */
   readonly shareGroups: readonly ShareGroupPlan[];
+  readonly rivalGroups?: readonly RivalGroup[];
   /** Session timeout of the members of all groups: some end during the storm. */
   readonly sessionMs: number;
   /** Members of each group that commits its positions in transactions. */
   readonly copiers: readonly number[];
   /** Mean pause of a client between two actions. Milliseconds. */
   readonly restMs: number;
+  /** The same for transactional producers and rival members, if it differs. */
+  readonly contenderRestMs?: number;
+  /** The mean travel time of a message during the storm, if it is not the network's default. */
+  readonly latencyMs?: number;
   readonly brokerSettings: Readonly<Record<string, string>>;
   /** How long clients wait for an answer before they close the connection. Milliseconds. */
   readonly answerMs: number;
@@ -204,6 +227,8 @@ export const NO_CLIENTS = {
   shareGroups: [],
   copiers: [],
   fleetingNames: [],
+  changingTopics: [],
+  rivalGroups: [],
   hastyNames: [],
 } as const satisfies Partial<Plan>;
 
@@ -245,7 +270,12 @@ export function drawCalmPlan(
 export const brokerIdsOf = ({ nodes }: Plan): number[] =>
   nodes.filter(({ roles }) => roles !== 'controller').map(({ nodeId }) => nodeId);
 
-const nodeAt = (at: number): NodePlan => ({ nodeId: at + 1, address: `10.0.0.${at + 1}`, port: PORT });
+export const topicNamesOf = ({ changingTopics = [], fleetingNames, topics }: Plan): string[] => [
+  ...[...topics, ...changingTopics].map(({ name }) => name),
+  ...fleetingNames,
+];
+
+export const nodeAt = (at: number): NodePlan => ({ nodeId: at + 1, address: `10.0.0.${at + 1}`, port: PORT });
 
 export function votersOf(nodes: readonly NodePlan[]): string {
   const voters = nodes.slice(0, VOTERS_MAX);

@@ -73,15 +73,23 @@ const outcomeName = (outcome: Outcome): string =>
 export abstract class Producer extends SimulatedClient {
   #valueCount = 0;
 
-  /** A partition of an existing topic; null when the run is over. */
-  protected async target(isSteady = false): Promise<Target | null> {
+  /**
+   * A partition of an existing topic; null when the run is over.
+   * @param isByName  The batch will name its topic, so it could land in a later topic of that name.
+   */
+  protected async target(isSteady = false, isByName = false): Promise<Target | null> {
     const { plan, ledger } = this.scene;
+    const changing = plan.changingTopics?.filter(({ isDeleted }) => !(isDeleted && isByName)) ?? [];
     return this.insist(async () => {
       const isFleeting = !isSteady && plan.fleetingNames.length > 0 && this.random.chance(0.3);
-      const topicName = isFleeting
-        ? this.random.pick(plan.fleetingNames)
-        : this.random.pick(plan.topics).name;
-      const view = await this.view(topicName);
+      const topics: readonly { name: string }[] =
+        changing.length > 0 && this.random.chance(0.4) ? changing : plan.topics;
+      let topicName = isFleeting ? this.random.pick(plan.fleetingNames) : this.random.pick(topics).name;
+      let view = await this.view(topicName);
+      if (view === null && topics === changing) {
+        topicName = this.random.pick(plan.topics).name;
+        view = await this.view(topicName);
+      }
       if (view === null) throw new LostError('it comes and goes');
       const index = this.random.below(view.leaders.length);
       const { topicId } = view;
@@ -144,7 +152,7 @@ export abstract class Producer extends SimulatedClient {
   protected async leaderOf({ topicName, topicId, index }: Target): Promise<SimulatedConnection | null> {
     const view = await this.view(topicName);
     if (view === null || view.topicId !== topicId) return null;
-    const leader = view.leaders[index]!;
+    const leader = view.leaders[index] ?? -1;
     if (leader < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, topicName);
     return this.connect(leader);
   }

@@ -13,6 +13,7 @@ import { check } from '../violation';
 import { accept, ResponseError, SimulatedClient, type TopicView } from './client';
 import { LostError } from './connection';
 import { type PartitionLedger, SequenceCheck } from './ledger';
+import { topicNamesOf } from './plan';
 import { MarkerCheck } from './transactions';
 
 const EARLIEST = -2;
@@ -51,8 +52,7 @@ export class Reader extends SimulatedClient {
 
   async play(): Promise<void> {
     while (this.scene.phase === 'storm') {
-      const { topics, fleetingNames } = this.scene.plan;
-      const topicName = this.random.pick([...topics.map(({ name }) => name), ...fleetingNames]);
+      const topicName = this.random.pick(topicNamesOf(this.scene.plan));
       await this.insist(() => this.#readSome(topicName));
       await this.scene.rest(this.scene.plan.restMs);
     }
@@ -149,7 +149,7 @@ export class Reader extends SimulatedClient {
       stableOffset: lastStableOffset,
       highWatermark,
       isCommittedOnly,
-      clockMsMax: this.scene.plan.faultEveryMs.clockJump > 0 ? Number.POSITIVE_INFINITY : this.trueTimeMs + 1,
+      clockMsMax: this.scene.clockMsMax,
     });
     if (isCommittedOnly) this.scene.transactions.read(ledger, records, responded.abortedTransactions ?? []);
     await this.#neverLess(at, logStartOffset, highWatermark, follows);

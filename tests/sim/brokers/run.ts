@@ -102,6 +102,7 @@ class Run {
         check(scheduler.step(), () => 'stuck: nothing more happens');
         await promisesFollowed();
         for (const { failure } of this.nodes) if (failure !== null) note(failure);
+        if (!this.scene.isTampering) this.workload.follow();
         if (scheduler.eventCount % LOOK_EVERY === 0 && !this.scene.isTampering) {
           this.inside.look(this.nodes);
           this.workload.look();

@@ -1,5 +1,5 @@
 /** State shared by all clients and nodes of a run: the world, the plan, the ledgers, the phase. */
-import type { World } from '../host';
+import { DEFAULT_START_UNIX_MS, type World } from '../host';
 import { Lifetime } from '../scheduler';
 import { check } from '../violation';
 import { CommitRegisters } from './commits';
@@ -7,6 +7,7 @@ import { Coverage } from './coverage';
 import type { Feature } from './features';
 import type { Ledger } from './ledger';
 import type { Plan } from './plan';
+import { TopicLedger } from './topic-ledger';
 import { TransactionLedger } from './transactions';
 
 /**
@@ -31,6 +32,12 @@ export class Scene {
   migrations = 0;
   /** They run after the last event, also of a run that has failed. */
   readonly cleanups: (() => void)[] = [];
+  /** The audit runs them when all brokers have the same metadata. */
+  readonly finalChecks: (() => Promise<void>)[] = [];
+  /** Returns whether it holds a client's request of this name back, until it calls `release`. */
+  holdRequest: ((name: string, release: () => void) => boolean) | null = null;
+  /** A restore replaces it. */
+  topics = new TopicLedger();
   readonly commits = new CommitRegisters();
   readonly transactions = new TransactionLedger();
   readonly coverage = new Coverage();
@@ -52,6 +59,16 @@ export class Scene {
 
   get nowMs(): number {
     return this.world.scheduler.nowMs;
+  }
+
+  /** No clock of a broker is beyond this time. */
+  get clockMsMax(): number {
+    if (this.plan.faultEveryMs.clockJump > 0) return Number.POSITIVE_INFINITY;
+    return DEFAULT_START_UNIX_MS + Math.floor(this.nowMs) + 1;
+  }
+
+  get contenderRestMs(): number {
+    return this.plan.contenderRestMs ?? this.plan.restMs;
   }
 
   has(feature: Feature): boolean {

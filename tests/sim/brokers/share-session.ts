@@ -39,6 +39,7 @@ interface CheckResult {
   /** Of the delivery, when the verdict was sent. */
   readonly lockedUntilMs: number;
   readonly takenBy: string | null;
+  readonly rival: Delivery | null;
 }
 
 /** The part of a request that is about one partition. */
@@ -71,6 +72,7 @@ export class ShareSession {
   /** Acknowledgements go by themselves, or with the next fetch. @throws LostError, ResponseError */
   async turn(indexes: readonly number[]): Promise<void> {
     await this.#fetch(indexes);
+    await this.#maybeStall();
     if (this.client.random.chance(0.5)) await this.#acknowledge(this.#epoch++);
   }
 
@@ -78,6 +80,15 @@ export class ShareSession {
   close(): Promise<void> {
     this.#epoch = CLOSES;
     return this.#acknowledge(CLOSES);
+  }
+
+  /** Keeps its records until their locks have ended, and another member has one of them. */
+  async #maybeStall(): Promise<void> {
+    const { random, scene } = this.client;
+    if (!scene.has('rivalShareMembers') || !random.chance(0.2)) return;
+    const held = [...this.#held].flatMap(([index, all]) => [...all.values()].map((one) => ({ index, one })));
+    const isTaken = () => held.some(({ index, one }) => this.group.deliveries[index]!.rivalOf(one) !== null);
+    if (held.length > 0) await scene.until(() => scene.phase !== 'storm' || isTaken(), undefined, 5);
   }
 
   async #fetch(indexes: readonly number[]): Promise<void> {
@@ -146,7 +157,14 @@ export class ShareSession {
     for (const delivery of [...held.values()].sort((left, right) => left.offset - right.offset)) {
       const type = isAlike ? common : draw();
       if (type === null) continue;
-      verdicts.push({ delivery, type, lockedUntilMs: delivery.lockedUntilMs, takenBy: delivery.takenBy });
+      const { lockedUntilMs, takenBy } = delivery;
+      verdicts.push({
+        delivery,
+        type,
+        lockedUntilMs,
+        takenBy,
+        rival: this.group.deliveries[index]!.rivalOf(delivery),
+      });
       if (type === RENEW) continue;
       held.delete(delivery.offset);
       this.group.deliveries[index]!.settling(delivery, type);
@@ -173,19 +191,26 @@ export class ShareSession {
     this.client.note(
       () => `${deliveries.name}: ${JSON.stringify(batchesOf(verdicts))}: ${errorName(errorCode)}`,
     );
-    const { hasRetention, startOffsetRequested } = this.#ledger(index);
-    for (const { delivery, lockedUntilMs, takenBy, type } of verdicts) {
-      const { leaderEpoch, offset } = delivery;
+    const { hasRetention, name, startOffsetRequested } = this.#ledger(index);
+    for (const { delivery, lockedUntilMs, rival, takenBy, type } of verdicts) {
+      const { leaderEpoch, load, offset } = delivery;
+      const isStored = offset >= startOffsetRequested && !hasRetention;
+      if (rival !== null && rival === deliveries.rivalOf(delivery) && isStored) {
+        this.group.scene.coverage.acted('rivalShareMembers', name);
+        check(
+          errorCode !== ErrorCode.NONE ||
+            this.#ledger(index).mayBeCompacted(offset) ||
+            load !== this.group.loadAt(this.at.nodeId, this.at.topicId, index),
+          () =>
+            `fenced: ${deliveries.name}: ${memberId} acknowledges ${offset}, which ${rival.to} has got since`,
+        );
+      }
       check(
         takenBy === null,
         () => `one-owner: ${deliveries.name}: ${takenBy} got ${offset} while ${memberId} held it`,
       );
       // As Kafka does, the broker takes a verdict on a deleted record without storing it.
-      const isHeld =
-        this.#nowMs < lockedUntilMs &&
-        leaderEpoch === this.#leaderEpoch(index) &&
-        offset >= startOffsetRequested &&
-        !hasRetention;
+      const isHeld = this.#nowMs < lockedUntilMs && leaderEpoch === this.#leaderEpoch(index) && isStored;
       if (errorCode !== ErrorCode.NONE || !isHeld) continue;
       if (type === RENEW) delivery.lockedUntilMs = atMs + this.group.plan.lockMs;
       else deliveries.settled(delivery, type, this.#nowMs);
@@ -218,6 +243,7 @@ export class ShareSession {
       load: this.group.loadAt(nodeId, this.at.topicId, index),
       lockedUntilMs: atMs + plan.lockMs,
       takenBy: null,
+      isSettling: false,
     };
     for (const { deliveryCount: count, firstOffset, lastOffset } of acquiredRecords) {
       for (let offset = Number(firstOffset); offset <= lastOffset; offset++) {

@@ -28,6 +28,8 @@ export class Storm {
 
   /** Causes all kinds of faults until the storm is over. */
   async play(): Promise<void> {
+    const { plan, world } = this.#scene;
+    if (plan.latencyMs !== undefined) world.network.faults.latencyMs = plan.latencyMs;
     await Promise.all([
       ...FAULTS.map((kind) => this.#repeat(kind)),
       playConditions(this.#scene, this.#nodes),
@@ -84,7 +86,7 @@ export class Storm {
         return this.#for(random.exponential(300), 'the network is slow', () => {
           network.faults.latencyMs = random.exponential(20);
           return () => {
-            network.faults.latencyMs = 0.1;
+            network.faults.latencyMs = (this.#scene.phase === 'storm' && this.#scene.plan.latencyMs) || 0.1;
           };
         });
       case 'slowDisk':

@@ -110,6 +110,7 @@ export class TransactionalProducer extends Producer {
     } catch (error) {
       if (!(error instanceof OverError)) throw error;
       this.note(() => `goes no further: ${error.message}`);
+      if (error.isFenced) this.onFenced();
       if (error.isFenced) await this.#comeBack();
       // After a commit with an unknown outcome the producer cannot abort.
       else if (this.#transaction?.outcome !== 'open' && this.random.chance(0.5)) await this.#abort();
@@ -117,6 +118,8 @@ export class TransactionalProducer extends Producer {
       return false;
     }
   }
+
+  protected onFenced(): void {}
 
   /** The process dies in the middle of its transaction. The next attempt is that of its successor. */
   protected abandon(): void {
@@ -179,7 +182,7 @@ export class TransactionalProducer extends Producer {
 
   /** Sends a batch to some partition until it is acknowledged. @throws OverError */
   async writeSomewhere(): Promise<void> {
-    const target = await this.target(true);
+    const target = await this.target(true, !this.#isNewer);
     if (target === null) throw new OverError('the run is over');
     await this.writeTo(target);
   }
@@ -320,7 +323,8 @@ export class TransactionalProducer extends Producer {
 
   #goOn(errorCode: number, what: string): void {
     // Each restored node has its own floor for ids, so a later coordinator may fence a zombie with a new id.
-    const mayBeReplaced = this.scene.rewinds > 0 && this.scene.plan.transactionalProducers.includes(2);
+    const mayBeReplaced =
+      this.scene.rewinds > 0 && this.scene.plan.transactionalProducers.some((count) => count > 1);
     const isForgotten =
       errorCode === ErrorCode.INVALID_PRODUCER_ID_MAPPING &&
       (this.#rewinds < this.scene.rewinds || mayBeReplaced);

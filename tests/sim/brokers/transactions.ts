@@ -137,9 +137,9 @@ export class TransactionLedger {
   }
 }
 
-/** For a log that is read from its start: nothing of a transaction follows its marker. */
+/** For a log that is read from its start: each transaction has its own marker, and nothing of it follows that. */
 export class MarkerCheck {
-  readonly #open = new Map<number, Set<Transaction>>();
+  readonly #open = new Map<number, Transaction>();
   readonly #ended = new Set<Transaction>();
 
   constructor(
@@ -152,7 +152,8 @@ export class MarkerCheck {
       if (!isTransactional(records, at)) continue;
       const producerId = producerIdOf(records, at);
       if (isControl(records, at)) {
-        for (const transaction of this.#open.get(producerId) ?? []) this.#ended.add(transaction);
+        const open = this.#open.get(producerId);
+        if (open !== undefined) this.#ended.add(open);
         this.#open.delete(producerId);
         continue;
       }
@@ -163,9 +164,12 @@ export class MarkerCheck {
           !this.#ended.has(transaction),
           () => `atomic: ${this.name}: ${nameOf(record)} follows the marker of ${transaction.name}`,
         );
-        const open = this.#open.get(producerId);
-        if (open === undefined) this.#open.set(producerId, new Set([transaction]));
-        else open.add(transaction);
+        const open = this.#open.get(producerId) ?? transaction;
+        check(
+          open === transaction,
+          () => `hanging: ${this.name}: ${open.name} has no marker before ${transaction.name} begins`,
+        );
+        this.#open.set(producerId, transaction);
       }
     }
   }

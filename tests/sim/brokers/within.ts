@@ -2,7 +2,7 @@
 import { check } from '../violation';
 import type { Scene } from './scene';
 
-const CALM_MS_MAX = 30_000;
+export const CALM_MS_MAX = 30_000;
 export const PROGRESS_MS_MAX = 10_000;
 
 const ends = (scene: Scene, work: Promise<unknown>, limitMs: number): Promise<unknown> =>

@@ -1,4 +1,5 @@
 import { Administrator } from './administrator';
+import { Bookmarker } from './bookmarker';
 import type { SimulatedClient } from './client';
 import { ConsumerMember } from './consumer-member';
 import { Copier } from './copier';
@@ -10,12 +11,16 @@ import type { Share } from './positions';
 import { ShortLivedProducer } from './pressure';
 import { IdempotentProducer, PlainProducer } from './producer';
 import { Reader } from './reader';
+import { RivalMember, type Seat } from './rival-members';
+import { playRegistrars } from './rival-registrars';
 import type { Scene } from './scene';
+import { SettingsWatch } from './settings-watch';
 import { ShareGroup } from './share-group';
 import { ShareMember } from './share-member';
 import { Storm } from './storm';
 import { StreamsMember } from './streams-member';
 import { Tenures } from './tenures';
+import { playTopicChanges } from './topic-changer';
 import { TransactionalWriter } from './transactional';
 
 import { within } from './within';
@@ -26,6 +31,7 @@ export class Workload {
   readonly observer: Observer;
   readonly storm: Storm;
   readonly shareGroups: readonly ShareGroup[];
+  readonly #settings: SettingsWatch | null;
   /** They stay up from one storm to the next. */
   #clients: readonly Player[] | null = null;
 
@@ -34,6 +40,7 @@ export class Workload {
     private readonly nodes: readonly SimulatedNode[],
   ) {
     this.observer = new Observer(scene);
+    this.#settings = scene.plan.features?.length ? new SettingsWatch(scene, nodes) : null;
     this.storm = new Storm(scene, nodes);
     this.shareGroups = scene.plan.shareGroups.map(
       (group, at) => new ShareGroup(scene, nodes, `queue-${at + 1}`, group),
@@ -49,8 +56,14 @@ export class Workload {
     for (const topic of this.scene.plan.topics) await founder.create(topic);
   }
 
+  /** Called after every event. */
+  follow(): void {
+    this.#settings?.lookAtImages();
+  }
+
   /** Called every few events. */
   look(): void {
+    this.#settings?.lookAtLogs();
     if (this.scene.plan.features !== undefined) this.observer.look(this.nodes);
   }
 
@@ -91,7 +104,8 @@ export class Workload {
     add(plan.plainProducers, (number) => new PlainProducer(scene, `plain-${number}`));
     plan.transactionalProducers.forEach((count, at) => {
       const name = `exact-${at + 1}`;
-      add(count, (number) => new TransactionalWriter(scene, `${name}.${number}`, name));
+      const waiting: (() => void)[] = [];
+      add(count, (number) => new TransactionalWriter(scene, `${name}.${number}`, name, waiting));
     });
     add(plan.readers, (number) => new Reader(scene, `reader-${number}`));
     plan.groups.forEach((size, at) => {
@@ -120,6 +134,19 @@ export class Workload {
       const administrator = new Administrator(scene, `admin-${name}`);
       players.push([administrator.name, () => administrator.playTopic(name)]);
     }
+    plan.rivalGroups?.forEach((group, at) => {
+      const seats: Seat[] = [];
+      const groupId = `contested-${at + 1}`;
+      add(2, (number) => new RivalMember(scene, `${groupId}.${number}`, groupId, group, seats));
+    });
+    if (scene.has('rivalRegistrars')) players.push(['registrars', () => playRegistrars(scene, this.nodes)]);
+    for (const topic of plan.changingTopics ?? []) {
+      for (const number of scene.has('rivalAdministrators') ? [1, 2] : [1]) {
+        const name = `admin-${topic.name}.${number}`;
+        players.push([name, () => playTopicChanges(scene, name, topic)]);
+      }
+    }
+    add(plan.changingTopics?.length ? 1 : 0, () => new Bookmarker(scene, 'bookmarker'));
     const keeper = new Administrator(scene, 'keeper');
     if (plan.features === undefined) players.push([keeper.name, () => keeper.playRecords()]);
     if (scene.has('deleteRecords')) players.push(['deletions', () => keeper.playDeletions()]);

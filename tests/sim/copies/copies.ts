@@ -57,17 +57,18 @@ export async function clusterBackup(
   };
   const restore: Copy['restore'] = async (nodes) => {
     const to = operator.newPath();
-    const brokerIds = nodes.map(({ plan }) => plan.nodeId);
+    const brokerIds = nodes.filter(({ isBroker }) => isBroker).map(({ nodeId }) => nodeId);
+    const controllers = nodes.filter(({ roles }) => roles !== 'broker');
     const options = {
       brokerIds,
-      voterIds: brokerIds.slice(0, VOTERS_MAX),
+      voterIds: controllers.slice(0, VOTERS_MAX).map(({ nodeId }) => nodeId),
       replicationFactor:
         nodes.length > from.length ? world.random.pick([undefined, nodes.length]) : undefined,
     };
     const { layout } = await operator.command('a restore', () => restoreFolder(path, to, options, warn));
     await operator.install(
       nodes,
-      brokerIds.map((nodeId) => directoryOf(nodeId, to, layout!, options)!),
+      nodes.map(({ nodeId }) => directoryOf(nodeId, to, layout!, options)!),
     );
     for (const one of partitions) if (one.sizeBytes > 0) coverage.acted('restore', partitionName(one));
   };

@@ -28,8 +28,12 @@ export function beginCut(
     for (const partition of ledger.partitions()) {
       const { name, place } = partition;
       const found = saved.find((one) => one.topicId === place.topicId && one.partition === place.index);
-      if (found === undefined && !plan.topics.some((topic) => name === `${topic.name}-${place.index}`))
+      if (found === undefined && !plan.topics.some((topic) => name === `${topic.name}-${place.index}`)) {
+        // The restored topic may get this partition again.
+        partition.startOffsetPromised = 0;
+        partition.truncate(0);
         continue;
+      }
       const [startOffset, endOffsetMin] = bounds.get(partition) ?? [0, 0];
       check(
         found !== undefined && found.endOffset >= endOffsetMin,

@@ -79,6 +79,7 @@ export class History {
     const { scene } = this;
     rewindLedgers();
     scene.rewinds++;
+    scene.topics = scene.topics.afterRestore();
     scene.coverage.rebuilt.clear();
     for (const partition of scene.ledger.partitions()) {
       // A restored cluster remembers no producer.

@@ -56,7 +56,7 @@ export class Operator {
   withClient<T>(nodes: readonly SimulatedNode[], work: (client: Cluster) => Promise<T>): Promise<T> {
     const client = productClient(
       this.#machine.host,
-      nodes.map(({ plan }) => plan),
+      nodes.filter(({ isBroker }) => isBroker).map(({ plan }) => plan),
       TIMEOUT_MS,
     );
     return work(client).finally(() => client.destroy());
@@ -92,7 +92,8 @@ export class Operator {
   async start(nodes: readonly SimulatedNode[]): Promise<void> {
     for (const node of nodes) node.start();
     const isRegistered = (): boolean =>
-      nodes[0]!.broker!.services.metadata.image.brokers.size === nodes.length;
+      nodes[0]!.broker!.services.metadata.image.brokers.size ===
+      nodes.filter(({ isBroker }) => isBroker).length;
     await this.until(
       'the cluster forms',
       () => disagreement(nodes) ?? (isRegistered() ? null : 'a broker is missing'),

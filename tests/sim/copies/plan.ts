@@ -1,6 +1,6 @@
 /** The preset `copies`: storms, backups, restores, exports, imports and mirrors in random order. */
 import { audit } from '../brokers/audit';
-import type { Feature } from '../brokers/features';
+import { CONTENTION_FEATURES, type Feature } from '../brokers/features';
 import { drawGeneralPlan } from '../brokers/general-plan';
 import { SimulatedNode } from '../brokers/node';
 import { type Episode, type NodePlan, type Plan, votersOf, withStormOf } from '../brokers/plan';
@@ -11,8 +11,8 @@ import { type Contents, Witness } from './witness';
 
 const STORM_MS = 700;
 const STEP_COUNT = 10;
-/** These rely on numbers of nodes and replicas, which a restore changes. */
-const OMITTED: readonly Feature[] = ['moves', 'rebuilds'];
+/** These rely on the nodes, replicas and topics of one cluster, which a restore or a mirror replaces. */
+const OMITTED: readonly Feature[] = ['moves', 'rebuilds', ...CONTENTION_FEATURES];
 
 export function drawCopiesPlan(seed: number): Plan {
   const plan = withStormOf(STORM_MS, drawGeneralPlan(seed, OMITTED));

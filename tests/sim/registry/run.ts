@@ -11,6 +11,7 @@ import { Ledger } from '../brokers/ledger';
 import { SimulatedNode } from '../brokers/node';
 import { drawPlan, FAULTS, type FaultKind, type Plan } from '../brokers/plan';
 import { compareReplicas } from '../brokers/replicas';
+import { storeOf } from '../brokers/rival-registrars';
 import { Scene } from '../brokers/scene';
 import { Storm } from '../brokers/storm';
 import { createWorld } from '../host';
@@ -53,12 +54,6 @@ function drawRegistryPlan(seed: number, random: SeededRandom): Plan {
       'write.caching': random.pick(['true', 'false']),
     },
   };
-}
-
-function storeOf({ broker }: SimulatedNode): ReplicatedStore | null {
-  if (broker === null) return null;
-  broker.services.schemaLog.registry ??= new ReplicatedStore(broker.services);
-  return broker.services.schemaLog.registry as ReplicatedStore;
 }
 
 interface Version {
