@@ -3,7 +3,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { waitUntil } from '../../tests/support/wait';
 import { runOk } from '../process';
 
@@ -33,6 +33,7 @@ export class Release {
   /** The working directory of the shell. */
   readonly folder = mkdtempSync(join(tmpdir(), 'pyralog-kubernetes-'));
   readonly #children: ChildProcessWithoutNullStreams[] = [];
+  #path = process.env.PATH!;
 
   constructor(
     name: string,
@@ -51,7 +52,13 @@ export class Release {
       KUBECONFIG: join(this.folder, 'kubeconfig'),
       HELM_NAMESPACE: this.namespace,
       IMAGE: this.images.current,
+      PATH: this.#path,
     };
+  }
+
+  /** Makes the shell use this program in place of others with its name. */
+  prefer(program: string): void {
+    this.#path = `${dirname(program)}:${this.#path}`;
   }
 
   async createNamespace(): Promise<void> {

@@ -1,6 +1,6 @@
 /**
  * `npm run compat -- kubernetes [SCENARIO…]`: runs the Helm chart and the commands of its manual with real pods. The
- * scenarios are templates, upgrade, guards, founding, security, external and backup.
+ * scenarios are templates, upgrade, guards, founding, security, external, backup, rollback-helm3 and rollback-helm4.
  *
  * By default it builds the images and starts a cluster of its own; cluster/up says what that needs.
  *
@@ -23,6 +23,7 @@ import { external } from './external';
 import { founding } from './founding';
 import { guards } from './guards';
 import { EARLIER_RELEASE } from './release';
+import { rollbacks } from './rollback';
 import { suiteOf } from './scenario';
 import { security } from './security';
 import { templates } from './templates';
@@ -40,7 +41,7 @@ const images = {
   current: values.image ?? IMAGE,
   earlier: values['earlier-image'] ?? `localhost/pyralog-compat:${EARLIER_RELEASE}`,
 };
-const scenarios = [upgrade, guards, founding, security, external, backup];
+const scenarios = [upgrade, guards, founding, security, external, backup, ...rollbacks];
 const suites = [templates, ...scenarios.map((scenario) => suiteOf(scenario, images))];
 
 async function buildEarlierImage(): Promise<void> {

@@ -9,11 +9,12 @@ const NEW_CERTIFICATE = 'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve
 /** It has the characters that JAAS lines, properties files and shells treat specially. */
 const AWKWARD_PASSWORD = `a "b" \\c;d,e='f' $(g) &é`;
 
+export const createAuthority = (release: Release): Promise<string> =>
+  release.shell(`${NEW_CERTIFICATE} -subj /CN=authority -keyout ca.key -out ca.crt`);
+
 /** The certificate has only the names that release 0.4.0 required. */
-function issue(release: Release, subject: string): Promise<string> {
-  const names = ['pyralog', '*.pyralog-headless'].map(
-    (name) => `DNS:${name}.${release.namespace}.svc.cluster.local`,
-  );
+export function issue(release: Release, subject: string, namespace = release.namespace): Promise<string> {
+  const names = ['pyralog', '*.pyralog-headless'].map((name) => `DNS:${name}.${namespace}.svc.cluster.local`);
   return release.shell(`${NEW_CERTIFICATE} -subj /CN=${subject} -CA ca.crt -CAkey ca.key -keyout tls.key -out tls.crt \
     -addext basicConstraints=CA:FALSE -addext 'subjectAltName=${names}'`);
 }
@@ -79,7 +80,7 @@ export const security: Scenario = {
         seeds: [{ topic: 'private', value: 'kept' }],
       });
       await release.pyralog('topic create orders -p 3 -r 3');
-      await release.shell(`${NEW_CERTIFICATE} -subj /CN=authority -keyout ca.key -out ca.crt`);
+      await createAuthority(release);
       await issue(release, 'first');
       await release.step('secrets');
       await setPasswords(release, {

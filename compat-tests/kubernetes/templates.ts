@@ -171,7 +171,7 @@ async function judgesUpgrades(): Promise<void> {
     return render({ ...values, found }, ['--is-upgrade', '--skip-schema-validation'], chart);
   };
   const change = { image: 'other' };
-  const replacesAll = /hook: pre-upgrade/;
+  const replacesAll = /generation: "1"/;
   try {
     cpSync(CHART, chart, { recursive: true });
     const path = join(chart, 'templates/_live.tpl');
@@ -186,13 +186,73 @@ async function judgesUpgrades(): Promise<void> {
     await assert.rejects(upgrade(2, 1, {}, { updateStrategy: { type: 'OnDelete' } }), /only 2 of 3 pods/);
     assert.match(await upgrade(3, 3, secured()), replacesAll);
     await assert.rejects(upgrade(2, 1, secured()), /before the last one has reached all pods/);
-    assert.match(await upgrade(0, 3, change), /nodes: "3".*hook: pre-upgrade/s);
+    assert.match(await upgrade(0, 3, change), /nodes: "3".*generation: "1"/s);
     assert.match(await upgrade(0, 3, {}, {}, '00:01:00'), /nodes: "0"/);
-    const ownsVolumes = { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } };
-    await assert.rejects(upgrade(0, 3, change, ownsVolumes), /would delete the volumes/);
+    assert.match(await upgrade(3, 3, { ...secured(), updateStrategy: { type: 'OnDelete' } }), replacesAll);
+    const securing = await upgrade(3, 3, secured());
+    assert.doesNotMatch(securing, /hook: pre-upgrade|^ {2}minReadySeconds:/m);
+    assert.match(securing, /pauseSeconds: "45"/);
+    // A pod that only counts as ready is no sign of a cluster.
+    const { template } = objectOf(await upgrade(0, 3, change), 'StatefulSet').spec;
+    assert.match(await upgrade(1, 2, {}, { template }), /nodes: "3".*generation: "2"/s);
+    assert.match(await upgrade(3, 3, {}, { template }), /nodes: "0".*generation: "1"/s);
   } finally {
     rmSync(chart, { recursive: true });
   }
+}
+
+async function checksSecrets(): Promise<void> {
+  const chart = mkdtempSync(join(tmpdir(), 'pyralog-chart-'));
+  const keys = ['tls.crt', 'tls.key', 'ca.crt', 'broker', 'admin', 'token', 'checkout'];
+  const upgradeWithout = (missing: string, values = {}, metadata = {}) => {
+    const data = Object.fromEntries(keys.filter((key) => key !== missing).map((key) => [key, 'eA==']));
+    const flags = ['--is-upgrade', '--skip-schema-validation'];
+    return render({ ...secured(), ...values, found: { data, metadata } }, flags, chart);
+  };
+  try {
+    cpSync(CHART, chart, { recursive: true });
+    const path = join(chart, 'templates/_secrets.tpl');
+    writeFileSync(path, readFileSync(path, 'utf8').replace(/lookup [^)]*/, '$$.Values.found'));
+    for (const key of keys) await assert.rejects(upgradeWithout(key), new RegExp(`lacks the key ${key},`));
+    await upgradeWithout('ca.crt', { tls: { secretName: 'pyralog-tls', caKey: '' } });
+    await upgradeWithout('checkout', {}, { annotations: { 'meta.helm.sh/release-name': 'pyralog' } });
+  } finally {
+    rmSync(chart, { recursive: true });
+  }
+}
+
+async function rendersUsersJob(): Promise<void> {
+  const jobOf = async (values: object) => objectOf(await render({ ...secured(), ...values }), 'Job');
+  const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [] };
+  const placed = await jobOf({
+    podAnnotations: { mesh: 'off' },
+    affinity: { nodeAffinity, podAntiAffinity: {} },
+  });
+  const { metadata, spec } = placed.spec.template;
+  assert.deepEqual([metadata.annotations, spec.affinity], [{ mesh: 'off' }, { nodeAffinity }]);
+  const names = new Set<string>();
+  for (const values of [
+    {},
+    { replicas: 4 },
+    { image: 'other' },
+    { sasl: { ...secured().sasl, users: [{ name: 'checkout' }] } },
+  ])
+    names.add((await jobOf(values)).metadata.name);
+  assert.equal(names.size, 3);
+}
+
+async function choosesHttpListener(): Promise<void> {
+  const open = { ...secured(), external: { enabled: true }, ports: { registry: 8081 } };
+  const settingsOf = async (values: object) => [
+    ...new Set((await render(values)).match(/\w+\.security\.listener=\w+/g)),
+  ];
+  assert.deepEqual(await settingsOf(open), [
+    'http.security.listener=CLIENT',
+    'registry.security.listener=CLIENT',
+  ]);
+  assert.deepEqual(await settingsOf({ ...open, config: { 'http.security.listener': 'EXTERNAL' } }), [
+    'http.security.listener=EXTERNAL',
+  ]);
 }
 
 /** With `--reuse-values`, the earlier file takes the place of today's values.yaml. */
@@ -209,7 +269,7 @@ async function takesEarlierValues(): Promise<void> {
   const expected = [await render({}), await render(everything)];
   try {
     cpSync(CHART, chart, { recursive: true });
-    for (const commit of ['ff6f9f6b', 'f9bbe1c9', EARLIER_RELEASE]) {
+    for (const commit of ['ff6f9f6b', 'f9bbe1c9', EARLIER_RELEASE, '2c27d5b5']) {
       const file = await runOk('git', ['show', `${commit}:${CHART}/values.yaml`]);
       assert.equal(await render(parse(file)), expected[0]);
       writeFileSync(join(chart, 'values.yaml'), file);
@@ -241,6 +301,12 @@ export const templates: Suite = {
       'an upgrade rolls, replaces all pods or fails, as their state requires',
       judgesUpgrades,
     );
+    await report.case('an upgrade fails if a Secret lacks a key', checksSecrets);
+    await report.case(
+      "the users' Job is placed like the brokers, and is renamed when it changes",
+      rendersUsersJob,
+    );
+    await report.case('the HTTP ports use the users of one listener', choosesHttpListener);
     await report.case("the values of earlier releases give the same objects as today's", takesEarlierValues);
   },
 };

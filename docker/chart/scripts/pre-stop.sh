@@ -2,7 +2,8 @@
 # pre-stop.sh ADMIN_URL PEERS_SERVICE CLUSTER_DOMAIN STATE_PORT: keeps the broker of a deleted pod running while the
 # cluster needs it. The caller limits the time.
 admin_url=$1 peers_service=$2 cluster_domain=$3 state_port=$4
-state_file=/run/pyralog/stop-state
+. "${0%/*}/generation.sh"
+pause_seconds=$(<"${0%/*}/pauseSeconds")
 
 # Kubernetes discards the output of a hook, so this writes to the broker's log.
 log() { echo "preStop: $*" >/proc/1/fd/2; }
@@ -14,11 +15,6 @@ is_serving() { get 5 "$admin_url/readyz" >/dev/null; }
 # This is curl's exit code for a refused connection.
 is_loading() { is_serving; (($? == 7)); }
 
-addresses_of() { getent ahosts "$1.svc.$cluster_domain." | awk '/STREAM/ { print $1 }'; }
-
-# announce STATE: tells the other pods that this one is `waiting` or `stopping`.
-announce() { echo "$1 $POD_NAME" >"$state_file.new" && mv "$state_file.new" "$state_file"; }
-
 # state_of ADDRESS: prints what a deleted pod announces, or `staying` for another pod whose broker runs, ready or not.
 state_of() {
   local host=$1
@@ -28,11 +24,12 @@ state_of() {
 
 # The Service is missing after an uninstallation, and with restarts.force.
 other_states() {
-  for address in $(addresses_of "$peers_service"); do state_of "$address" & done | grep -v " $POD_NAME\$"
+  for address in $(addresses_of "$peers_service.svc.$cluster_domain"); do state_of "$address" & done |
+    grep -v " $POD_NAME\$" | sed "s/^replacing ${GENERATION-0} .*/staying/"
 }
 
 announce waiting
-perl "${0%/*}/serve-file.pl" "$state_port" "$state_file" || log 'Pods that are deleted together may stop together'
+serve_state "$state_port" || log 'Pods that are deleted together may stop together'
 
 # Process 1 ignores SIGTERM until it has a handler, so a broker that has only just started would run for the whole grace period.
 while is_loading; do sleep 1; done
@@ -44,11 +41,15 @@ while true; do
   announce stopping
   [ ! -e /tmp/stop-now ] || exit 0
   others=$(other_states)
+  # A pod of another generation has started, and cannot catch up until this one has gone.
+  ! grep -q ^replacing <<<"$others" || exit 0
   # The second name rules out a failure of DNS itself.
-  if ! grep -qx staying <<<"$others" && [ -n "$(addresses_of kubernetes.default)" ]; then exit 0; fi
+  if ! grep -qx staying <<<"$others" && [ -n "$(addresses_of "kubernetes.default.svc.$cluster_domain")" ]; then exit 0; fi
   first_rival=$(sed -n 's/^stopping .*-//p' <<<"$others" | sort -n | head -n 1)
   if ! is_serving; then
     result='The broker does not serve clients'
+  elif ((SECONDS < pause_seconds)) && are_current "$POD_INDEX"; then
+    result="Node $POD_INDEX cannot stop: clients may still use the old address of another pod"
   elif [ -n "$first_rival" ]; then
     result="Node $POD_INDEX cannot stop: it is the turn of another deleted pod"
   elif result=$(pyralog cluster can-stop "$POD_INDEX" --ignore-unavoidable 2>&1); then

@@ -2,6 +2,12 @@
 # Starts the broker with its arguments, and with the settings that a pod template cannot express.
 set -euo pipefail
 . /etc/pyralog/scripts/settings.sh
+. /etc/pyralog/scripts/generation.sh
+note_generation
+# An earlier container of this pod may have left it.
+rm -f "$state_file"
+# A rollback to an earlier chart removes these scripts from the ConfigMap while the probe still needs them.
+cp /etc/pyralog/scripts/{ready.sh,generation.sh,serve-file.pl} /run/pyralog/
 
 client=$PYRALOG_BOOTSTRAP
 # A pod that was added by `kubectl scale` has no Service.

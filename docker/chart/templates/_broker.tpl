@@ -91,10 +91,27 @@ topologySpreadConstraints:
 {{/* How the broker is started, probed and stopped. */}}
 {{- define "pyralog.brokerProcess" -}}
 {{- $scheme := .Values.derived.adminScheme -}}
+{{- $adminUrl := printf "%s://localhost:%d" $scheme (int .Values.ports.admin) -}}
+{{- $free := untilStep 9645 9652 1 -}}
+{{- range .Values.derived.ports }}{{ $free = without $free (int .) }}{{ end -}}
 readinessProbe:
+  {{- if .Values.maintenance }}
   httpGet: { path: /syncz, port: admin, scheme: {{ upper $scheme }} }
+  {{- else }}
+  exec:
+    command:
+      - bash
+      - /run/pyralog/ready.sh
+      - {{ $adminUrl }}
+      - {{ first $free | quote }}
+      {{- /* With TLS settings of the user's own, curl might reject a certificate that the brokers accept. */}}
+      {{- $hasOwnTls := keys .Values.config .Values.secretConfig | join "," | contains "ssl." }}
+      {{- if and (hasSuffix "SSL" .Values.derived.protocols.controller) .Values.tls.secretName .Values.tls.caKey (not $hasOwnTls) }}
+      - /etc/pyralog/tls/{{ .Values.tls.caKey }}
+      {{- end }}
+  {{- end }}
   periodSeconds: 2
-  timeoutSeconds: 5
+  timeoutSeconds: 10
 {{- if .Values.maintenance }}
 command: [sleep, infinity]
 {{- else }}
@@ -124,11 +141,9 @@ lifecycle:
         - {{ quote . }}
         - bash
         - /etc/pyralog/scripts/pre-stop.sh
-        - {{ $scheme }}://localhost:{{ $.Values.ports.admin }}
+        - {{ $adminUrl }}
         - {{ include "pyralog.name" $ }}-peers.{{ $.Release.Namespace }}
         - {{ $.Values.clusterDomain }}
-        {{- $free := untilStep 9645 9652 1 }}
-        {{- range $.Values.derived.ports }}{{ $free = without $free (int .) }}{{ end }}
         - {{ first $free | quote }}
 {{- end }}
 {{- end }}
@@ -142,6 +157,8 @@ lifecycle:
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
 - name: POD_INDEX
   valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
+- name: GENERATION
+  valueFrom: { fieldRef: { fieldPath: "metadata.labels['pyralog/generation']" } }
 - name: FOUNDING_NODES
   valueFrom: { configMapKeyRef: { name: {{ $name }}-founding, key: nodes } }
 {{- if $derived.plansForLimit }}

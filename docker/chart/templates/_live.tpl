@@ -2,6 +2,7 @@
 What `helm upgrade` finds in Kubernetes, as YAML. `helm template` finds nothing, and so renders the same every time.
 This reads only objects of the release, because whoever runs Helm may have no permission for pods.
 
+generation    That of the StatefulSet's template. Empty for an earlier chart.
 hasRun        False only for an installation, or for a release that may still found a cluster and shows no sign of one.
 voters        The number of voters with which the pods were started.
 keptServices  The number of pods that the release had under a chart without a Service for each broker.
@@ -16,6 +17,11 @@ keptServices  The number of pods that the release had under a chart without a Se
 {{- $spec := toJson $set.spec -}}
 {{- $count := dig "spec" "replicas" 0 $set | int -}}
 {{- $ready := dig "status" "readyReplicas" 0 $set -}}
+{{- $generation := dig "spec" "template" "metadata" "labels" "pyralog/generation" "" $set -}}
+{{- /* While the pods of a failed installation are replaced, some count as ready although no cluster exists. */ -}}
+{{- if and (int $generation) (ne $permission "0") (not $wasReady) (lt (int $ready) $count) }}{{ $ready = 0 }}{{ end -}}
+generation: {{ quote $generation }}
+peersSelectGeneration: {{ lookup "v1" "Service" .Release.Namespace (printf "%s-peers" $name) | default dict | dig "spec" "selector" "pyralog/generation" "" | empty | not }}
 hasRun: {{ or (eq $permission "0") $ready $wasReady (and $set (eq $count 0)) .Values.maintenance | empty | not }}
 {{- /* Earlier charts kept the number only in the arguments. */}}
 voters: {{ $recorded.voters | default (regexFindAll "@" (regexFind "quorum\\.voters=[^\"]*" $spec) -1 | len) }}
@@ -29,7 +35,6 @@ client: {{ regexFind "map=CLIENT:\\w+" $spec | trimPrefix "map=CLIENT:" | quote 
 controller: {{ regexFind ",CONTROLLER:\\w+" $spec | trimPrefix ",CONTROLLER:" | quote }}
 isTlsOptional: {{ contains "cluster.tls.optional=true" $spec }}
 isInMaintenance: {{ contains `["sleep","infinity"]` $spec }}
-ownsVolumes: {{ dig "spec" "persistentVolumeClaimRetentionPolicy" "whenDeleted" "" $set | eq "Delete" }}
 {{- else -}}
 hasRun: false
 {{- end -}}
@@ -45,15 +50,47 @@ hasRun: false
 {{- end -}}
 
 {{/*
-Fails if a rolling update would interrupt writes. Prints "true" if a rolling update could never finish, so that all pods
-must be replaced together. Takes the root context and the checksum of the new pods.
+Adds the brokers' pod, its generation and the pauses between pods to .Values.derived.
+
+The chart itself deletes no pod. If new pods cannot become ready beside the running ones, they get a new generation, and
+scripts/ready.sh lets the rolling update proceed once a new broker has started. This also works during a rollback, for
+which Helm renders nothing, and it needs no permissions.
+*/}}
+{{- define "pyralog.planRollout" -}}
+{{- $derived := .Values.derived -}}
+{{- $pod := include "pyralog.brokerPod" . | fromYaml -}}
+{{- with $pod.Error }}{{ fail . }}{{ end -}}
+{{- $checksum := toJson $pod | sha256sum -}}
+{{- $isNew := include "pyralog.checkRollout" (list . $checksum) | eq "true" -}}
+{{- $old := $derived.live.generation | default "0" -}}
+{{- /* After an uninstallation with kept history, or a restored release, the revision can repeat. */ -}}
+{{- $generation := $isNew | ternary (max .Release.Revision (add1 $old) | toString) $old -}}
+{{- $_ := set $pod.metadata.annotations "checksum/pod" $checksum -}}
+{{- $_ := set $pod.metadata.labels "pyralog/generation" $generation -}}
+{{- $_ := set $derived "pod" $pod -}}
+{{- $_ := set $derived "generation" $generation -}}
+{{- /* Pods of an earlier chart stop at once only if they find no peer that stays. Helm 3 would not remove this selector. */ -}}
+{{- $_ := set $derived "peersSelectGeneration" (or (and $isNew (not $derived.live.generation)) $derived.live.peersSelectGeneration) -}}
+{{- $_ := set $derived "minReadySeconds" .Values.minReadySeconds -}}
+{{- if and (kindIs "invalid" .Values.minReadySeconds) (eq $derived.advertise "pod") -}}
+  {{- /* Java keeps a pod's old address for 30 s. The next broker must not hand its partitions to that pod any earlier. */ -}}
+  {{- $seconds := 45 -}}
+  {{- /* minReadySeconds would prolong the outage of a new generation, so pre-stop.sh pauses the later restarts instead. */ -}}
+  {{- $isInHook := and $isNew (gt (int .Values.restarts.maxWaitSeconds) $seconds) -}}
+  {{- $_ := set $derived ($isInHook | ternary "pauseSeconds" "minReadySeconds") $seconds -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Fails if a rolling update would interrupt writes. Prints "true" if the new pods cannot become ready beside the running
+ones. Takes the root context and the checksum of the new pods.
 */}}
 {{- define "pyralog.checkRollout" -}}
 {{- $values := (first .).Values -}}
 {{- $protocols := $values.derived.protocols -}}
 {{- $live := $values.derived.live -}}
 {{- /* After maintenance, the operator deletes the pods. */ -}}
-{{- if and $live.count (not $live.isInMaintenance) -}}
+{{- if and $live.count (not $live.isInMaintenance) (not $values.maintenance) -}}
   {{- $changes := ne $live.checksum (last .) -}}
   {{- $isUnfinished := lt $live.updated $live.count -}}
   {{- $addsOrDropsTls := eq (hasPrefix "SASL" $live.controller) (hasPrefix "SASL" $protocols.controller) -}}
@@ -61,7 +98,7 @@ must be replaced together. Takes the root context and the checksum of the new po
   {{- $problem := "" -}}
   {{- if not $live.ready -}}
     {{- /* The first new pod cannot become ready alone. */ -}}
-    {{- $replacesAll = or $changes $isUnfinished -}}
+    {{- $replacesAll = and $values.derived.rolls (or $changes $isUnfinished) -}}
   {{- else if and (gt (int $live.count) 1) (ne $live.controller $protocols.controller) (not (and $addsOrDropsTls $live.isTlsOptional)) -}}
     {{- $replacesAll = true -}}
     {{- if $isUnfinished -}}
@@ -79,11 +116,8 @@ must be replaced together. Takes the root context and the checksum of the new po
       {{- $problem = printf "only %v of %v pods are ready, and this upgrade could stop another. Wait for them, or upgrade with updateStrategy.type=OnDelete and delete the failing pods first" $live.ready $live.count -}}
     {{- end -}}
   {{- end -}}
-  {{- if and $problem (not $values.restarts.force) -}}
+  {{- if and $problem $values.derived.rolls (not $values.restarts.force) -}}
     {{- fail (printf "%s. To accept an outage, set restarts.force=true" $problem) -}}
-  {{- end -}}
-  {{- if and $replacesAll $live.ownsVolumes -}}
-    {{- fail "this upgrade must replace the StatefulSet, whose persistentVolumeClaimRetentionPolicy would delete the volumes. Upgrade with updateStrategy.type=OnDelete, and delete all pods" -}}
   {{- end -}}
   {{- if $replacesAll }}true{{ end -}}
 {{- end -}}

@@ -69,8 +69,12 @@ listener.name.client.sasl.enabled.mechanisms: {{ append (nospace $mechanisms | s
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
 {{- end }}
 {{- end }}
-{{- if .Values.external.enabled }}
+{{- if and .Values.external.enabled (not (has "http.security.listener" (keys .Values.config .Values.secretConfig))) }}
 {{- /* The HTTP ports serve clients inside the cluster, and would otherwise follow the external listener. */}}
+{{- if and .Values.sasl.existingSecret (hasPrefix "SASL" .Values.derived.protocols.client) }}
+http.security.listener: CLIENT
+{{- end }}
+{{- /* These also work with an older image, and if the console needs the passwords of the external listener. */}}
 {{- range $api, $_ := pick .Values.ports "registry" "rest" }}
 {{ $api }}.security.listener: CLIENT
 {{- end }}

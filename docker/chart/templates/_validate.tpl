@@ -24,7 +24,7 @@
 {{- end -}}
 {{- if hasKey .Values.secretConfig "config.providers" }}{{ fail "config.providers belongs in config, not in secretConfig" }}{{ end -}}
 {{- range keys .Values.podLabels (.Values.commonLabels | default dict) -}}
-  {{- if has . (list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/managed-by") -}}
+  {{- if has . (list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/managed-by" "pyralog/generation") -}}
     {{- fail (printf "the label %s is set by the chart: remove it from podLabels and commonLabels" .) -}}
   {{- end -}}
 {{- end -}}

@@ -44,6 +44,8 @@ Only the first call does the work, so all templates see the same state of the ru
   {{- end -}}
   {{- $_ := set $values "derived" (include "pyralog.derived" . | fromYaml) -}}
   {{- include "pyralog.validate" . -}}
+  {{- if and .Release.IsUpgrade (not $values.maintenance) }}{{ include "pyralog.checkSecrets" . }}{{ end -}}
+  {{- include "pyralog.planRollout" . -}}
 {{- end -}}
 {{- end -}}
 
@@ -58,6 +60,8 @@ Only the first call does the work, so all templates see the same state of the ru
 {{- $account := $values.serviceAccount.name | default $values.serviceAccountName -}}
 {{- $createsAccount := dig "create" (and $discovers (not $account)) $values.serviceAccount -}}
 live: {{ toJson $live }}
+{{- /* In maintenance the operator chooses the pods, and a rolling update would stop at the first unready one. */}}
+rolls: {{ and (not $values.maintenance) (eq $values.updateStrategy.type "RollingUpdate") }}
 voters: {{ $values.voters | default (and $live.hasRun $live.voters) | default (lt (int $values.replicas) 3 | ternary 1 3) }}
 mayFound: {{ kindIs "bool" $values.founding | ternary $values.founding (not $live.hasRun) }}
 protocols:

@@ -7,6 +7,8 @@ metadata:
 data:
   # Tells start.sh which pods have a Service.
   replicas: {{ quote .Values.replicas }}
+  # How long pre-stop.sh waits in any case.
+  pauseSeconds: {{ int .Values.derived.pauseSeconds | quote }}
   # The next upgrade keeps these numbers.
   voters: {{ quote .Values.derived.voters }}
   keptServices: {{ int .Values.derived.live.keptServices | quote }}

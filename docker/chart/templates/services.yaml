@@ -29,6 +29,22 @@ spec:
     - name: {{ $port }}
       port: {{ $number }}
     {{- end }}
+---
+# Lists the pods of the current generation for scripts/generation.sh.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-current
+  labels: {{- include "pyralog.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "pyralog.selector" . | nindent 4 }}
+    pyralog/generation: {{ quote .Values.derived.generation }}
+  ports:
+    - name: client
+      port: {{ .Values.ports.client }}
 {{- if not .Values.restarts.force }}
 ---
 # Lists the pods for scripts/pre-stop.sh, which does not wait without it.
@@ -40,7 +56,11 @@ metadata:
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{- include "pyralog.selector" . | nindent 4 }}
+  selector:
+    {{- include "pyralog.selector" . | nindent 4 }}
+    {{- if .Values.derived.peersSelectGeneration }}
+    pyralog/generation: {{ quote .Values.derived.generation }}
+    {{- end }}
   ports:
     - name: client
       port: {{ .Values.ports.client }}
