@@ -111,7 +111,7 @@ readinessProbe:
       {{- end }}
   {{- end }}
   periodSeconds: 2
-  timeoutSeconds: 10
+  timeoutSeconds: 30
 {{- if .Values.maintenance }}
 command: [sleep, infinity]
 {{- else }}
