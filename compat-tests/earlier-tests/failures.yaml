@@ -207,6 +207,12 @@
   differs: '\+ \[\]\n[^]*requests\.memory'
   conflict: Without a limit, the brokers of 0.4.0 planned for their memory request, and refused connections that 0.3.0 accepted. The behaviour of 0.3.0 is kept.
 
+- releases: 2c27d5b5
+  part: kubernetes
+  test: an upgrade rolls, replaces all pods or fails
+  differs: 'did not match the regular expression /hook: pre-upgrade/'
+  internal: A hook deleted the StatefulSet. The same upgrades now replace all pods by a rolling update.
+
 - releases: f9bbe1c9 6bcc529e
   part: console/server/transcripts
   test: decoding.txt
