@@ -211,6 +211,11 @@ const COMMANDS = {
       build: true,
       about: 'kills Kafka Streams and a librdkafka producer in transactions, while their topics move',
     },
+    rivals: {
+      file: 'tests/chaos/rivals.ts',
+      build: true,
+      about: 'real clients compete for a transactional id, a group membership or the tasks of Kafka Streams',
+    },
     groups: {
       file: 'tests/chaos/groups.ts',
       build: true,

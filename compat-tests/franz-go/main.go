@@ -3,6 +3,7 @@
 // Prints "ok NAME" or "not ok NAME: REASON" for each case and "end" last; the runner counts.
 // With "follow BOOTSTRAP GROUP TOPIC" it is one member of a group instead, see follow.go.
 // With "applications" it runs the applications of ../live-clients, see applications.go.
+// With "rivals BOOTSTRAP" it runs clients that compete for one identity, see rivals.go.
 package main
 
 import (
@@ -26,6 +27,10 @@ type suite struct {
 func main() {
 	if os.Args[1] == "applications" {
 		runApplications()
+		return
+	}
+	if os.Args[1] == "rivals" {
+		runRivals(os.Args[2])
 		return
 	}
 	if os.Args[1] == "follow" {

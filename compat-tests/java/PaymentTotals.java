@@ -7,7 +7,8 @@ import org.apache.kafka.streams.kstream.Materialized;
 
 /**
  * Adds up the topic `payments`, whose keys are ACCOUNT/NUMBER, into `totals` by account, with exactly-once processing and
- * otherwise the default settings. It runs until it is killed or fails. Arguments: bootstrap, state directory.
+ * otherwise the default settings. It runs until it is killed or fails. Arguments: bootstrap, state directory, and
+ * further settings as KEY=VALUE.
  */
 public class PaymentTotals {
   public static void main(String[] args) {
@@ -18,6 +19,7 @@ public class PaymentTotals {
     settings.put("processing.guarantee", "exactly_once_v2");
     settings.put("default.key.serde", Serdes.StringSerde.class);
     settings.put("default.value.serde", Serdes.StringSerde.class);
+    for (int at = 2; at < args.length; at++) settings.put(args[at].split("=")[0], args[at].split("=")[1]);
     StreamsBuilder builder = new StreamsBuilder();
     builder.<String, String>stream("payments")
         .groupBy((key, amount) -> key.split("/")[0], Grouped.as("sums"))

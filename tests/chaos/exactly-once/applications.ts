@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pythonOf } from '../../../compat-tests/python';
 import { LeaveGroupRequest, LeaveGroupResponse } from '../../../protocol';
 import { findGroup } from '../../../src/client/admin/group-descriptions';
-import { committedOffsets } from '../../../src/client/admin/groups';
+import { committedOffsets, type GroupMember } from '../../../src/client/admin/groups';
 import { describeTransaction, listTransactions } from '../../../src/client/admin/transactions';
 import type { Cluster } from '../../../src/client/cluster';
 import { BrokerProcess } from '../../support/broker-process';
@@ -154,14 +154,24 @@ export class Streams extends Application {
   }
 
   /** Removes the dead member as an operator can, which saves the 45 seconds of its session timeout. */
-  protected override async cleanUp(): Promise<void> {
-    const { cluster } = this.site;
-    await until('the group of Streams to be empty', async () => {
-      const members = (await findGroup(cluster, STREAMS))!.members.map(({ memberId }) => ({ memberId }));
-      if (members.length === 0) return true;
-      const exchange = { request: LeaveGroupRequest, response: LeaveGroupResponse };
-      await (await cluster.coordinator(STREAMS)).send(exchange, { groupId: STREAMS, members });
-      return false;
-    });
+  protected override cleanUp(): Promise<void> {
+    return removeMembers(this.site.cluster, STREAMS);
   }
+}
+
+/** Resolves when the group has none of the members that match. */
+export async function removeMembers(
+  cluster: Cluster,
+  groupId: string,
+  matches: (member: GroupMember) => boolean = () => true,
+): Promise<void> {
+  const isDone = async (): Promise<boolean> => {
+    const found = (await findGroup(cluster, groupId))?.members.filter(matches) ?? [];
+    if (found.length === 0) return true;
+    const members = found.map(({ instanceId, memberId }) => ({ memberId, groupInstanceId: instanceId }));
+    const exchange = { request: LeaveGroupRequest, response: LeaveGroupResponse };
+    await (await cluster.coordinator(groupId)).send(exchange, { groupId, members });
+    return false;
+  };
+  await until(`members of ${groupId} to be removed`, isDone, { intervalMs: 20 });
 }

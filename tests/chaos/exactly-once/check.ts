@@ -15,13 +15,23 @@ import { DATA_TOPICS, HANG_MS, PAYER, REPARTITION, STREAMS, until } from './pipe
 import { place, placements, rotated } from './placement';
 import { problemsIn } from './results';
 
-/** Does not look at the totals, so that wrong ones are reported instead of awaited. */
-async function isDrained(cluster: Cluster): Promise<boolean> {
+/**
+ * Does not look at the totals, so that wrong ones are reported instead of awaited.
+ *
+ * @param transactionalIdPattern  The ids whose transactions must have ended; null: all.
+ */
+export async function isDrained(
+  cluster: Cluster,
+  transactionalIdPattern: string | null = null,
+): Promise<boolean> {
   const stateFilters = ['Ongoing', 'PrepareCommit', 'PrepareAbort'];
   for (const name of ['payments', REPARTITION]) {
     const committed = offsetsByKey(await committedOffsets(cluster, STREAMS));
-    assert.deepEqual(await listTransactions(cluster, { stateFilters }), []);
-    const partitions = (await placements(cluster)).filter(({ topic }) => topic === name);
+    assert.deepEqual(await listTransactions(cluster, { stateFilters, transactionalIdPattern }), []);
+    const partitions = (await cluster.topic(name)).partitions.map(({ index }) => ({
+      topic: name,
+      partition: index,
+    }));
     const rest = (await logRanges(cluster, partitions)).map((range) => ({
       ...range,
       offset: Math.max(range.startOffset, committed.get(partitionKey(range)) ?? 0),

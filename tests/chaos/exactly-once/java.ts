@@ -4,12 +4,20 @@ import { fetchJars, jarFolder, virtualMachine } from '../../../compat-tests/jvm'
 import { runOk } from '../../../compat-tests/process';
 import { sourceFolder } from '../../../compat-tests/suite';
 
-const PROGRAMS = ['PaymentTotals', 'ReadCommitted'] as const;
+const PROGRAMS = ['PaymentTotals', 'ReadCommitted', 'Rivals'] as const;
 
 export async function compileInto(folder: string): Promise<void> {
   await fetchJars('java');
   const sources = PROGRAMS.map((name) => join(sourceFolder('java'), `${name}.java`));
-  await runOk('javac', ['-proc:none', '-cp', join(jarFolder('java'), '*'), '-d', folder, ...sources]);
+  await runOk('javac', [
+    '-J-XX:TieredStopAtLevel=1',
+    '-proc:none',
+    '-cp',
+    join(jarFolder('java'), '*'),
+    '-d',
+    folder,
+    ...sources,
+  ]);
 }
 
 /** The arguments of `java`, up to the main class. */
