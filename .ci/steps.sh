@@ -65,6 +65,9 @@ step gate console 600 suites 'npm run -s compat -- console --quick --only twenty
 step gate fsync 120 one 'npm run -s chaos -- fsync'
 seeded nightly/faults chaos-storage 900 suites 'npm run -s chaos -- storage' '--rounds 1 --seed 1' '--rounds 4 --seed $SEED'
 
+# Its producers never pause, so nothing runs beside it.
+seeded nightly/rivals chaos-rivals 3000 suites 'npm run -s chaos -- rivals' '--takeovers 200 --replacements 3 --faults 2 --seed 1' '--takeovers 5000 --replacements 60 --pauses 12 --faults 27 --seed $SEED'
+
 # It needs both cores: the clients have their default timeouts.
 step nightly/clients crowd 900 one 'npm run -s soak -- crowd --short'
 
