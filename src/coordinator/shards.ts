@@ -2,6 +2,7 @@ import { coordinatorPartition } from '../../protocol';
 import type { Host, Timer } from '../host/host';
 import type { Machine, Rejection } from '../replicated/machine';
 import { LogRuntime, type MachineLog } from '../replicated/runtime';
+import type { Logger } from '../telemetry/logger';
 
 /** A partition of the coordinator's topic on this node. */
 export interface CoordinatorShard<M extends Machine, Log extends MachineLog = MachineLog> {
@@ -12,6 +13,7 @@ export interface CoordinatorShard<M extends Machine, Log extends MachineLog = Ma
 
 export interface CoordinatorShardsOptions<M extends Machine, Log extends MachineLog> {
   readonly host: Pick<Host, 'brokerTime' | 'monotonic'>;
+  readonly logger: Logger;
   /** See `RuntimeOptions.waitLimit`. */
   readonly timeoutMs: number;
   readonly refusals: { readonly notLeader: Rejection; readonly loading: Rejection };
@@ -44,7 +46,7 @@ export class CoordinatorShards<M extends Machine, Log extends MachineLog = Machi
   attach(partitionIndex: number, partitionCount: number, log: Log, batchSizeBytesMax: () => number): void {
     if (this.#partitionCount === 0) this.#partitionCount = partitionCount;
     if (this.#shards[partitionIndex] !== undefined) return;
-    const { host, newMachine, onFailed, onReady, refusals, timeoutMs } = this.#options;
+    const { host, logger, newMachine, onFailed, onReady, refusals, timeoutMs } = this.#options;
     const ready = (): void => {
       const shard = this.#shards[partitionIndex];
       // A runtime that is ready inside its constructor is reported below.
@@ -58,6 +60,8 @@ export class CoordinatorShards<M extends Machine, Log extends MachineLog = Machi
       refusals,
       waitLimit: { timeoutMs, clock: host.monotonic },
       onReady: ready,
+      onInvalid: (rule) =>
+        logger.error(`A record was not written, because of a bug in the coordinator: ${rule}`),
       onFailed: (error) => onFailed(partitionIndex, error),
     });
     this.#shards[partitionIndex] = { partitionIndex, log, runtime };

@@ -45,6 +45,11 @@ export interface Outcome<Response> {
 }
 
 export interface Machine {
+  /**
+   * Called before new records are proposed, and never for a replay. null, or the rule that they break: the operation
+   * then has a bug, and fails with UNKNOWN_SERVER_ERROR.
+   */
+  check?(records: readonly MachineRecord[]): string | null;
   /** Called before a batch that is read from the log, with the epoch of the leader that wrote it. */
   beginBatch?(leaderEpoch: number): void;
   /**

@@ -48,6 +48,8 @@ export interface RuntimeOptions<M extends Machine> {
   readonly waitLimit?: { readonly timeoutMs: number; readonly clock: MonotonicClock };
   /** Called each time the machine becomes ready. */
   readonly onReady?: () => void;
+  /** An operation has failed `Machine.check`. The machine stays in service. */
+  readonly onInvalid?: (rule: string) => void;
   /** The log cannot be read, or the machine does not accept a record. The machine stays out of service. */
   readonly onFailed: (error: Error) => void;
 }
@@ -155,6 +157,12 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
       done(refused === null ? { refused, response } : { refused, response: null });
     if (records.length === 0 && end === undefined) {
       this.#awaitCommitted(settle, respondWhen);
+      return;
+    }
+    const broken = this.machine.check?.(records) ?? null;
+    if (broken !== null) {
+      this.#options.onInvalid?.(broken);
+      settle({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, message: `The record is invalid: ${broken}.` });
       return;
     }
     const batch = encodeMachineBatch(outcome, nowMs);

@@ -101,6 +101,7 @@ export class GroupOperations implements CommonGroups {
     const { host, logger } = options;
     this.#shards = new CoordinatorShards({
       host,
+      logger,
       timeoutMs: this.settings.commitTimeoutMs,
       refusals: { notLeader: notCoordinator, loading },
       newMachine: (partitionIndex) => this.#newShard(partitionIndex),

@@ -53,6 +53,8 @@ export interface GroupKind {
   readonly records: readonly GroupRecordName[];
   /** Applies one of these records. Must not fail on records that this broker wrote. Buffers must be copied. */
   replay(table: GroupTable, record: GroupRecord): void;
+  /** See `Machine.check`. `records` are those of one operation for this group and of this kind. */
+  check(table: GroupTable, groupId: string, records: readonly GroupRecord[]): string | null;
   /** This node leads and has replayed the whole log: starts the member timeouts. */
   lead(table: GroupTable, group: Group): void;
   /**

@@ -3,6 +3,7 @@
 import {
   decodeGroupRecord,
   ErrorCode,
+  type GroupRecord,
   type GroupRecordName,
   type Int64,
   saturate,
@@ -26,6 +27,8 @@ export interface GroupKinds {
 
 /** About how much larger a record is in memory than in the log. */
 const DECODED_FACTOR = 8;
+/** The first two bytes of a key are its type. Offsets, which have no epochs to check, have the types up to this one. */
+const OFFSET_TYPE_MAX = 1;
 
 export class GroupShard implements Machine, OffsetState, GroupTable {
   readonly isMoreThanItsLog = true;
@@ -65,6 +68,25 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
 
   endBatch(): void {
     this.#isBatchRewound = false;
+  }
+
+  check(records: readonly MachineRecord[]): string | null {
+    let byGroup: Map<string, GroupRecord[]> | undefined;
+    for (const { key, value } of records) {
+      if (key!.readInt16BE(0) <= OFFSET_TYPE_MAX) continue;
+      const record = decodeGroupRecord(key!, value)!;
+      const groupId = 'groupId' in record.key ? record.key.groupId : record.key.group;
+      byGroup ??= new Map();
+      if (byGroup.get(groupId)?.push(record) === undefined) byGroup.set(groupId, [record]);
+    }
+    for (const [groupId, all] of byGroup ?? []) {
+      for (const kind of this.#byType.values()) {
+        const own = all.filter(({ name }) => this.#byRecord.get(name) === kind);
+        const broken = own.length === 0 ? null : kind.check(this, groupId, own);
+        if (broken !== null) return `in group ${JSON.stringify(groupId)}, ${broken}`;
+      }
+    }
+    return null;
   }
 
   /** Skips records of unsupported group types and of newer brokers. */

@@ -4,6 +4,7 @@ import { decodeShareStateRecord, encodeShareStateRecord } from '../../../protoco
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import { Multimap } from '../multimap';
 import { addBatch, combined, cutBefore } from './batches';
+import { checkEpochs } from './transitions';
 import { DeliveryState, NO_START, type SharePartitionId, type StateBatch, type StateCalls } from './types';
 
 export interface KeptState {
@@ -80,6 +81,16 @@ export class ShareStateShard implements Machine {
     this.#keysByTopicId.clear();
     this.#changedCount = 0;
     this.#sizeBytes = 0;
+  }
+
+  /** An operation has at most one record for each share partition. */
+  check(records: readonly MachineRecord[]): string | null {
+    for (const { key, value } of records) {
+      const record = decodeShareStateRecord(key!, value)!;
+      const broken = checkEpochs(this.get(record.key), record);
+      if (broken !== null) return `for share partition ${JSON.stringify(keyOf(record.key))}, ${broken}`;
+    }
+    return null;
   }
 
   replay({ key, value }: MachineRecord, offset: number): void {

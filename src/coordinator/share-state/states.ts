@@ -80,6 +80,7 @@ export class LocalShareStates implements ShareStates {
     const { config, host, logger } = options;
     this.#shards = new CoordinatorShards({
       host,
+      logger,
       timeoutMs: this.#options.config.int('share.coordinator.write.timeout.ms'),
       refusals: { notLeader: notCoordinator, loading },
       newMachine: () => new ShareStateShard(),

@@ -103,9 +103,10 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     this.#commitPause = new CommitPause(host.monotonic);
     this.#shards = new CoordinatorShards({
       host,
+      logger,
       timeoutMs: this.#settings.logTimeoutMs,
       refusals: { notLeader: notCoordinator, loading },
-      newMachine: () => new TransactionShard(),
+      newMachine: () => new TransactionShard(host.issuedIds),
       onReady: (led) => this.#lead(led),
       onFailed: (partitionIndex, error) =>
         logger.error(`The transactions of partition ${partitionIndex} are unavailable: ${error.message}`),

@@ -1,9 +1,11 @@
 /** The transactional ids of one partition of `__transaction_state`. */
+import type { IssuedIds } from '../../host/id-floors';
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import type { Ending } from './ending';
 import { readTransaction } from './records';
 import { TransactionTable } from './table';
 import type { Transaction } from './transaction';
+import { checkTransition } from './transitions';
 
 export class TransactionShard implements Machine {
   readonly isMoreThanItsLog = true;
@@ -17,6 +19,22 @@ export class TransactionShard implements Machine {
    * timestamps in the log are those of a clock that may jump.
    */
   readonly #openSinceMs = new Map<string, number>();
+  readonly #issuedIds: IssuedIds | undefined;
+
+  constructor(issuedIds?: IssuedIds) {
+    this.#issuedIds = issuedIds;
+  }
+
+  /** An operation has at most one record for each transactional id. */
+  check(records: readonly MachineRecord[]): string | null {
+    for (const record of records) {
+      const { transaction, transactionalId } = readTransaction(record)!;
+      const isAdopted = this.#issuedIds?.survivor(transactionalId) !== undefined;
+      const broken = checkTransition(this.transactions.get(transactionalId), transaction, isAdopted);
+      if (broken !== null) return `for transactional id ${JSON.stringify(transactionalId)}, ${broken}`;
+    }
+    return null;
+  }
 
   /**
    * This node has become the coordinator. A transaction's age is taken from the log: if its timeout restarted

@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../../protocol';
 import { inOrder } from '../../../src/base/in-order';
 import { CoordinatorShards } from '../../../src/coordinator/shards';
-import { topicConfig } from '../../support/fixtures';
+import { lineLogger, topicConfig } from '../../support/fixtures';
 import { PartitionWorld } from '../../support/partition-world';
 import { WordMachine, writing } from '../replicated/word-machine';
 
@@ -11,6 +11,7 @@ function shardsOf(partitions: PartitionWorld) {
   const events: string[] = [];
   const shards = new CoordinatorShards<WordMachine>({
     host: partitions.machine.host,
+    logger: lineLogger(events),
     timeoutMs: 5_000,
     refusals: {
       notLeader: refusal(ErrorCode.NOT_COORDINATOR),
@@ -75,4 +76,21 @@ test('answers are in the order of the items, whatever the order in which they co
     (all: readonly string[]) => results.push(all),
   );
   expect(results).toEqual([['first', 'second'], []]);
+});
+
+test('a record that breaks a rule of its machine is logged instead of written, and the shard continues', () => {
+  const partitions = new PartitionWorld();
+  const { events, shards } = shardsOf(partitions);
+  shards.attach(0, 1, partitions.create(0, topicConfig()), () => 1 << 20);
+  partitions.until(() => events.length === 1);
+  const { runtime } = shards.at(0)!;
+  const check = (records: readonly { key: Buffer | null }[]) =>
+    String(records[0]!.key) === 'a' ? 'no a' : null;
+  Object.assign(runtime.machine, { check });
+  const errorCodes: unknown[] = [];
+  for (const text of ['a=1', 'b=2'])
+    runtime.operate(writing(text), ({ refused }) => errorCodes.push(refused?.errorCode));
+  partitions.until(() => errorCodes.length === 2);
+  expect([errorCodes, runtime.machine.text]).toEqual([[ErrorCode.UNKNOWN_SERVER_ERROR, undefined], 'b=2']);
+  expect(events[1]).toMatch(/A record was not written.*no a/);
 });

@@ -21,6 +21,15 @@ export const classicKind: GroupKind = {
       if (table.groups.get(groupId)?.type === 'classic') table.remove(groupId);
     } else table.put(groupOf(groupId, record.value));
   },
+  // An operation changes its classic group before it writes, so an earlier generation is that of a replaced group.
+  check({ groups }, groupId, records) {
+    const group = groups.get(groupId);
+    if (!(group instanceof ClassicGroup)) return null;
+    for (const { name, value } of records)
+      if (name === 'GroupMetadata' && value !== null && value.generation < group.generationId)
+        return `generation ${value.generation} cannot follow ${group.generationId}`;
+    return null;
+  },
   lead,
   evict({ context }, group) {
     assert(group instanceof ClassicGroup);

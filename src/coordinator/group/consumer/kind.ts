@@ -4,6 +4,7 @@ import { assert } from '../../../base/assert';
 import type { GroupKind, GroupTable } from '../group';
 import { OWNS_NOTHING } from '../modern/owned';
 import { DATA_REWOUND } from '../modern/rebalance';
+import { checkEpochs } from '../modern/transitions';
 import { ConsumerGroup } from './group';
 import { removeMembers } from './leave';
 import { currentOf, memberTombstones, profileOf } from './records';
@@ -20,6 +21,7 @@ export const consumerKind: GroupKind = {
     'ConsumerGroupRegularExpression',
   ],
   replay,
+  check: (table, groupId, records) => checkEpochs(table, 'consumer', groupId, records),
   lead(table, group) {
     if (group instanceof ConsumerGroup) timeouts.scheduleTimeouts(table, group);
   },

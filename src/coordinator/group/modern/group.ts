@@ -25,6 +25,7 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
 {
   abstract readonly type: 'consumer' | 'share' | 'streams';
   abstract readonly state: string;
+  abstract readonly epoch: number;
   abstract readonly isDisposable: boolean;
   /** Target of a member that has not been assigned anything. */
   abstract readonly emptyTarget: Target;

@@ -28,8 +28,6 @@ export abstract class ReconcilingGroup<Member extends ReconcilingMember, Target>
   Member,
   Target
 > {
-  abstract readonly epoch: number;
-
   /** The member epoch at which the member was assigned the partition; undefined if it does not own it. */
   protected abstract ownedSince(member: Member, topic: CommittedTopic, partition: number): number | undefined;
 

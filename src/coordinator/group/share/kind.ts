@@ -4,6 +4,7 @@ import { assert } from '../../../base/assert';
 import type { Assignment } from '../assignors/assignment';
 import type { GroupKind, GroupTable } from '../group';
 import { DATA_REWOUND } from '../modern/rebalance';
+import { checkEpochs } from '../modern/transitions';
 import { ShareGroup } from './group';
 import { removeMember } from './leave';
 import { newMember } from './member';
@@ -22,6 +23,7 @@ export const shareKind: GroupKind = {
     'ShareGroupStatePartitionMetadata',
   ],
   replay,
+  check: (table, groupId, records) => checkEpochs(table, 'share', groupId, records),
   lead(table, group) {
     if (group instanceof ShareGroup) timeouts.scheduleTimeouts(table, group);
   },

@@ -3,6 +3,7 @@ import type { GroupRecord, GroupRecordName } from '../../../../protocol';
 import { assert } from '../../../base/assert';
 import type { GroupKind, GroupTable } from '../group';
 import { DATA_REWOUND } from '../modern/rebalance';
+import { checkEpochs } from '../modern/transitions';
 import { StreamsGroup } from './group';
 import { removeMember } from './leave';
 import { currentOf, epochOf, memberTombstones, profileOf, targetOf } from './records';
@@ -26,6 +27,7 @@ export const streamsKind: GroupKind = {
   replay(table, record) {
     if (isOfStreams(record)) replay(table, record);
   },
+  check: (table, groupId, records) => checkEpochs(table, 'streams', groupId, records),
   lead(table, group) {
     if (group instanceof StreamsGroup) timeouts.scheduleTimeouts(table, group);
   },

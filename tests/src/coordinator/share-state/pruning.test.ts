@@ -15,9 +15,10 @@ function filledShard() {
   const runtime = runtimeOn(new ShareStateShard(), log, world.machine.host, () => 400);
   world.until(() => runtime.isReady);
   const write = (number: number): void => {
+    const place = { groupId: 'g', topicId: topicIdOf(1 + (number % 2)), partition: number };
     const record = snapshotRecord({
-      place: { groupId: 'g', topicId: topicIdOf(1 + (number % 2)), partition: number },
-      snapshotEpoch: 0,
+      place,
+      snapshotEpoch: (runtime.machine.get(place)?.snapshotEpoch ?? -1) + 1,
       stateEpoch: 0,
       leaderEpoch: 0,
       startOffset: 0,

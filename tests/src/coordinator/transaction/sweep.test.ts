@@ -11,7 +11,7 @@ test('one sweep deletes all unused transactional ids, a few at a time', () => {
   const world = new PartitionWorld();
   const runtime = runtimeOn(new TransactionShard(), world.create(), world.machine.host);
   world.until(() => runtime.isReady);
-  const begin = (transactionalId: string, changes: Partial<Transaction>): void =>
+  const write = (transactionalId: string, changes: Partial<Transaction>): void =>
     runtime.operate(
       (_shard, nowMs) => {
         const context = { nowMs: nowMs - 1_000, freshProducerId: 1, transactionVersion: 2 };
@@ -21,10 +21,14 @@ test('one sweep deletes all unused transactional ids, a few at a time', () => {
       },
       ({ refused }) => expect(refused).toBeNull(),
     );
+  const begin = (transactionalId: string, ...steps: Partial<Transaction>[]): void => {
+    for (const changes of [{}, ...steps]) write(transactionalId, changes);
+  };
+  const aborted = [{ state: 'PrepareAbort' }, { state: 'CompleteAbort' }] as const;
   // The wall clock has gone back since this id was used. It must not hide the ids behind it.
   begin('unused-99', { updatedMs: Number.MAX_SAFE_INTEGER });
   for (let at = 0; at < 10; at++) {
-    begin(`unused-${at}`, { state: at % 2 === 0 ? 'Empty' : 'CompleteAbort' });
+    begin(`unused-${at}`, ...(at % 2 === 0 ? [] : aborted));
     if (at % 4 === 0) begin(`open-${at}`, { state: 'Ongoing' });
     if (at % 4 === 1) begin(`new-${at}`, { updatedMs: world.machine.host.brokerTime.nowMs() });
   }
