@@ -200,9 +200,16 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     if (request.isCommit && this.#commitPause.isActive)
       return this.#commitPause.afterwards(() => this.end(request, done));
     const hasEpochs = request.transactionVersion >= 2;
+    // Without an epoch for each transaction, a request that meets a decided one belongs to it, even after a wait.
+    let isRepeated = false;
     this.#decide(
       request.transactionalId,
-      (transaction, context) => endTransaction(this.#unlessFenced(transaction), request, context),
+      (transaction, context) => {
+        isRepeated ||= !hasEpochs && transaction !== undefined && isPrepared(transaction);
+        const decision = endTransaction(this.#unlessFenced(transaction), request, context);
+        const isLate = isRepeated && decision.kind === 'step';
+        return isLate ? { kind: 'answer', errorCode: ErrorCode.INVALID_TXN_STATE } : decision;
+      },
       ({ errorCode, transaction }) => {
         if (errorCode !== ErrorCode.NONE || !hasEpochs) done(refusedProducer(errorCode));
         else done(producerOf(isPrepared(transaction!) ? completed(transaction!, 0) : transaction!));

@@ -57,3 +57,19 @@ test('a decision that is committed after its request has timed out is carried ou
   expect(markersOf(world)).toEqual(['commit 5/1 in t-0']);
   expect(stateOf(world)).toMatch('CompleteCommit');
 });
+
+test('with transaction version 1, a repeated commit that has waited does not commit the next transaction', () => {
+  const { add, commit, init, world } = openTransaction(0);
+  world.leaders.set('t-0', -1);
+  commit(0);
+  world.settle();
+  world.partitions.machine.disk.getStuck(60);
+  init('neighbour');
+  commit(0);
+  world.leaders.delete('t-0');
+  world.partitions.pass(30);
+  add(0, 1);
+  world.partitions.pass(1_000);
+  expect(markersOf(world)).toEqual(['commit 5/0 in t-0']);
+  expect(stateOf(world)).toMatch('5/0 Ongoing t-1');
+});
