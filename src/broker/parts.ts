@@ -49,6 +49,7 @@ import { PassedGroups } from './deletions/passed-groups';
 import { DeletionTrace } from './deletions/trace';
 import { EarlyExpiry } from './early-expiry';
 import { epochEndOffsets } from './epoch-end-offsets';
+import { HangingTransactions } from './hanging-transactions';
 import { InProcessClients } from './in-process-clients';
 import { MetadataParts, type MetadataPartsOptions } from './metadata-parts';
 import { LazyMirrors } from './mirrors';
@@ -432,13 +433,30 @@ export class BrokerParts {
       producers,
       transactions: this.#coordinators.transactions,
     });
+    const hanging = new HangingTransactions({
+      host,
+      logger: levels.named('broker'),
+      peers: this.peers,
+      transactions: this.#coordinators.transactions,
+      metadata: () => this.services.metadata,
+      replicas,
+    });
     const tokenSweep = new TokenSweep(
       host.brokerTime,
       () => this.services.metadata,
       config.nodeId,
       config.int('delegation.token.expiry.check.interval.ms'),
     );
-    const tasks = [producers, earlyExpiry, this.#housekeeping, tokenSweep, cleaner, this.#scan, bottlenecks];
+    const tasks = [
+      producers,
+      earlyExpiry,
+      hanging,
+      this.#housekeeping,
+      tokenSweep,
+      cleaner,
+      this.#scan,
+      bottlenecks,
+    ];
     return this.#lag === null ? tasks : [...tasks, this.#lag];
   }
 

@@ -12,6 +12,7 @@ import {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
 } from '../../../protocol';
+import { type PartitionTransaction, unknownToCoordinators } from '../../telemetry/hanging-transactions';
 import type { Cluster } from '../cluster';
 import { check, ResponseError } from '../errors';
 import { byTopic, comparePartitions, partitionName, type TopicPartition } from './offsets';
@@ -161,17 +162,17 @@ export async function hangingAmong(
   const open = producers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
   if (open.length === 0) return [];
   const producerIdFilters = [...new Set(open.map(({ producerId }) => producerId))];
-  const known = new Set<string>();
+  const known: PartitionTransaction[] = [];
   for (const { producerId, transactionalId } of await listTransactions(cluster, { producerIdFilters })) {
     try {
       for (const partition of (await describeTransaction(cluster, transactionalId)).partitions)
-        known.add(`${producerId} ${partitionName(partition)}`);
+        known.push({ ...partition, producerId });
     } catch (error) {
       if (!(error instanceof ResponseError && error.errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND))
         throw error;
     }
   }
-  return open.filter((state) => !known.has(`${state.producerId} ${partitionName(state)}`));
+  return unknownToCoordinators(open, known);
 }
 
 export type AbortSpec = TopicPartition &

@@ -8,6 +8,7 @@ import type { Host, Timer } from '../../host/host';
 import type { Outcome, Rejection, RespondWhen } from '../../replicated/machine';
 import type { MachineLog } from '../../replicated/runtime';
 import { logEvent } from '../../telemetry/events';
+import type { PartitionTransaction } from '../../telemetry/hanging-transactions';
 import type { Logger } from '../../telemetry/logger';
 import type { CommitsReport } from '../../telemetry/reports';
 import { coordinatorErrorOf } from '../errors';
@@ -62,6 +63,12 @@ export interface LocalTransactionCoordinatorOptions {
   ) => void;
   /** Finalized level of `transaction.version`. */
   readonly transactionVersion: () => number;
+}
+
+export interface KnownTransactions {
+  /** The partitions of `__transaction_state` that `known` covers. */
+  readonly coordinated: readonly number[];
+  readonly known: readonly PartitionTransaction[];
 }
 
 const notCoordinator: Rejection = {
@@ -555,6 +562,17 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     return this.#runtimes().flatMap(({ isReady, machine }) =>
       isReady ? [...machine.transactions.inProgress()] : [],
     );
+  }
+
+  /** The partitions of these producers' unfinished transactions. */
+  knownOf(producerIds: readonly number[]): KnownTransactions {
+    const wanted = new Set(producerIds);
+    const ready = [...this.#shards].filter(({ runtime }) => runtime.isReady);
+    const known = ready
+      .flatMap(({ runtime }) => [...runtime.machine.transactions.inProgress()])
+      .filter(({ producerId }) => wanted.has(producerId))
+      .flatMap(({ partitions, producerId }) => Array.from(eachPartition(partitions), (one) => ({ ...one, producerId })));
+    return { coordinated: ready.map(({ partitionIndex }) => partitionIndex), known };
   }
 
   abort({ producerEpoch, producerId, transactionalId }: UnfinishedTransaction, reason: string): void {
