@@ -29,7 +29,7 @@ import { Ending } from './ending';
 import { Markers } from './markers';
 import { transactionRecord } from './records';
 import { type TransactionSettings, transactionSettings } from './settings';
-import { TransactionShard } from './shard';
+import { type Opening, TransactionShard } from './shard';
 import { adoptSurvivor, heldBy } from './survivors';
 import { expireEarly, expireTransactionalIds, hasIdleIds, nextToExpire } from './sweep';
 import { transactionBytes } from './table';
@@ -204,21 +204,35 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
 
   end(request: EndTransaction, done: (response: InitialisedProducer) => void): void {
     if (request.transactionalId === '') return done(refusedProducer(ErrorCode.INVALID_REQUEST));
+    this.#endOpening(request, this.#openingOf(request.transactionalId), done);
+  }
+
+  #openingOf(transactionalId: string): Opening | undefined {
+    return this.#shards.shardOf(transactionalId)?.runtime.machine.openings.get(transactionalId);
+  }
+
+  /** @param opening  What was open when the request arrived. Without epochs, the request may end nothing else. */
+  #endOpening(
+    request: EndTransaction,
+    opening: Opening | undefined,
+    done: (response: InitialisedProducer) => void,
+  ): void {
     if (request.isCommit && this.#commitPause.isActive)
-      return this.#commitPause.afterwards(() => this.end(request, done));
+      return this.#commitPause.afterwards(() => this.#endOpening(request, opening, done));
     const hasEpochs = request.transactionVersion >= 2;
-    // Without an epoch for each transaction, a request that meets a decided one belongs to it, even after a wait.
-    let isRepeated = false;
+    let isLate = false;
     this.#decide(
       request.transactionalId,
       (transaction, context) => {
-        isRepeated ||= !hasEpochs && transaction !== undefined && isPrepared(transaction);
         const decision = endTransaction(this.#unlessFenced(transaction), request, context);
-        const isLate = isRepeated && decision.kind === 'step';
+        isLate =
+          !hasEpochs && decision.kind === 'step' && this.#openingOf(request.transactionalId) !== opening;
         return isLate ? { kind: 'answer', errorCode: ErrorCode.INVALID_TXN_STATE } : decision;
       },
       ({ errorCode, transaction }) => {
-        if (errorCode !== ErrorCode.NONE || !hasEpochs) done(refusedProducer(errorCode));
+        // A client that still waits for this response means the present transaction, and retries.
+        if (isLate) done(refusedProducer(ErrorCode.CONCURRENT_TRANSACTIONS));
+        else if (errorCode !== ErrorCode.NONE || !hasEpochs) done(refusedProducer(errorCode));
         else done(producerOf(isPrepared(transaction!) ? completed(transaction!, 0) : transaction!));
       },
     );
@@ -546,7 +560,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   measureOpen(): { count: number; oldestAgeMs: number } {
     const [open, nowMs] = [{ count: 0, oldestAgeMs: 0 }, this.#elapsedMs()];
     for (const { runtime } of this.#shards) {
-      for (const sinceMs of runtime.machine.openSinceMs()) {
+      for (const { sinceMs } of runtime.machine.openings.values()) {
         open.count++;
         open.oldestAgeMs = Math.max(open.oldestAgeMs, nowMs - sinceMs);
       }
@@ -571,16 +585,20 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     const known = ready
       .flatMap(({ runtime }) => [...runtime.machine.transactions.inProgress()])
       .filter(({ producerId }) => wanted.has(producerId))
-      .flatMap(({ partitions, producerId }) => Array.from(eachPartition(partitions), (one) => ({ ...one, producerId })));
+      .flatMap(({ partitions, producerId }) =>
+        Array.from(eachPartition(partitions), (one) => ({ ...one, producerId })),
+      );
     return { coordinated: ready.map(({ partitionIndex }) => partitionIndex), known };
   }
 
   abort({ producerEpoch, producerId, transactionalId }: UnfinishedTransaction, reason: string): void {
+    const opening = this.#openingOf(transactionalId);
     this.#decide(
       transactionalId,
       (transaction, context) => {
         const isSame =
           transaction?.state === 'Ongoing' &&
+          this.#openingOf(transactionalId) === opening &&
           transaction.producerId === producerId &&
           transaction.producerEpoch === producerEpoch;
         return isSame

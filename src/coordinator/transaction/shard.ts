@@ -7,6 +7,12 @@ import { TransactionTable } from './table';
 import type { Transaction } from './transaction';
 import { checkTransition } from './transitions';
 
+/** Stands for one open transaction. With transaction version 1, nothing in its records tells it from the next one. */
+export interface Opening {
+  /** Elapsed broker time, because the timestamps in the log are those of a clock that may jump. */
+  readonly sinceMs: number;
+}
+
 export class TransactionShard implements Machine {
   readonly isMoreThanItsLog = true;
   readonly transactions = new TransactionTable();
@@ -14,11 +20,8 @@ export class TransactionShard implements Machine {
   commitCount = 0;
   /** Prepared transactions, while this node leads. */
   readonly endings = new Map<string, Ending>();
-  /**
-   * By transactional id, while this node leads: when its open transaction began. Elapsed broker time, because the
-   * timestamps in the log are those of a clock that may jump.
-   */
-  readonly #openSinceMs = new Map<string, number>();
+  /** Open transactions by transactional id, while this node leads. */
+  readonly #openings = new Map<string, Opening>();
   readonly #issuedIds: IssuedIds | undefined;
 
   constructor(issuedIds?: IssuedIds) {
@@ -43,7 +46,7 @@ export class TransactionShard implements Machine {
   lead(nowMs: number, elapsedMs: number): void {
     for (const { startMs, state, transactionalId } of this.transactions.inProgress()) {
       if (state !== 'Ongoing') continue;
-      this.#openSinceMs.set(transactionalId, elapsedMs - Math.max(0, nowMs - startMs));
+      this.#openings.set(transactionalId, { sinceMs: elapsedMs - Math.max(0, nowMs - startMs) });
     }
   }
 
@@ -52,19 +55,19 @@ export class TransactionShard implements Machine {
     const { state, transactionalId } = next;
     this.transactions.set(next);
     if (state === 'PrepareCommit') this.commitCount++;
-    if (state !== 'Ongoing') this.#openSinceMs.delete(transactionalId);
-    else if (!this.#openSinceMs.has(transactionalId)) this.#openSinceMs.set(transactionalId, elapsedMs);
+    if (state !== 'Ongoing') this.#openings.delete(transactionalId);
+    else if (!this.#openings.has(transactionalId))
+      this.#openings.set(transactionalId, { sinceMs: elapsedMs });
   }
 
-  /** When each open transaction began, in elapsed broker time. */
-  openSinceMs(): Iterable<number> {
-    return this.#openSinceMs.values();
+  get openings(): ReadonlyMap<string, Opening> {
+    return this.#openings;
   }
 
   /** The transactions that exceed their timeout. */
   timedOut(elapsedMs: number): Transaction[] {
     const found: Transaction[] = [];
-    for (const [transactionalId, sinceMs] of this.#openSinceMs) {
+    for (const [transactionalId, { sinceMs }] of this.#openings) {
       const transaction = this.transactions.get(transactionalId)!;
       if (sinceMs + transaction.timeoutMs < elapsedMs) found.push(transaction);
     }
@@ -84,7 +87,7 @@ export class TransactionShard implements Machine {
     const endings = [...this.endings.values()];
     this.transactions.clear();
     this.endings.clear();
-    this.#openSinceMs.clear();
+    this.#openings.clear();
     for (const ending of endings) ending.cancel();
   }
 }

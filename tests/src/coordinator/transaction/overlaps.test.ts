@@ -2,8 +2,8 @@
 import { ErrorCode } from '../../../../protocol';
 import { TransactionWorld } from './transaction-world';
 
-/** The id `a` has an open transaction in `t-0`. Its producer is 5, with epoch 0. */
-function openTransaction(transactionVersion: number, settings: Record<string, string> = {}) {
+/** The id `a` has an open transaction in `t-0`. Its producer is 5, with epoch 0 unless another is given. */
+function openTransaction(transactionVersion: number, settings: Record<string, string> = {}, epoch = 0) {
   const world = new TransactionWorld(settings);
   const init = (transactionalId: string): void =>
     world.coordinator.initProducer({ transactionalId, timeoutMs: 600_000, present: null }, () => {});
@@ -16,8 +16,10 @@ function openTransaction(transactionVersion: number, settings: Record<string, st
   const commit = (producerEpoch: number, done: (errorCode: ErrorCode) => void = () => {}): void =>
     world.coordinator.end({ ...request, producerEpoch, isCommit: true }, ({ errorCode }) => done(errorCode));
   world.settle();
+  if (epoch > 0) world.knowEpoch('a', epoch - 1);
+  world.settle();
   init('a');
-  add(0, 0);
+  add(epoch, 0);
   world.settle();
   return { world, init, add, commit };
 }
@@ -72,4 +74,31 @@ test('with transaction version 1, a repeated commit that has waited does not com
   world.partitions.pass(1_000);
   expect(markersOf(world)).toEqual(['commit 5/0 in t-0']);
   expect(stateOf(world)).toMatch('5/0 Ongoing t-1');
+});
+
+test('with transaction version 1, a commit that a backup has paused does not commit the next transaction', () => {
+  const { add, commit, world } = openTransaction(0);
+  const errorCodes: ErrorCode[] = [];
+  world.coordinator.pauseCommits(true, () => {});
+  commit(0, (errorCode) => errorCodes.push(errorCode));
+  const request = { transactionalId: 'a', transactionVersion: 0, producerId: 5, producerEpoch: 0 };
+  world.coordinator.end({ ...request, isCommit: false }, () => {});
+  world.settle();
+  add(0, 1);
+  world.partitions.pass(3_000);
+  expect([errorCodes, markersOf(world)]).toEqual([[ErrorCode.CONCURRENT_TRANSACTIONS], ['abort 5/0 in t-0']]);
+  expect(stateOf(world)).toMatch('5/0 Ongoing t-1');
+});
+
+test('with transaction version 1, an abort that waits for a producer id does not abort the next transaction', () => {
+  const lastEpoch = 32_766;
+  const { add, commit, world } = openTransaction(0, {}, lastEpoch);
+  world.allocationMs = 100;
+  world.coordinator.abort(world.coordinator.unfinished()[0]!, 'has timed out');
+  commit(lastEpoch);
+  world.settle();
+  add(lastEpoch, 1);
+  world.partitions.pass(1_000);
+  expect(markersOf(world)).toEqual(['commit 5/32766 in t-0']);
+  expect(stateOf(world)).toMatch('5/32766 Ongoing t-1');
 });

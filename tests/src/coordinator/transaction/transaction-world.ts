@@ -38,6 +38,8 @@ export class TransactionWorld {
   /** Level of `transaction.version`. */
   level = 2;
   nextProducerId = 5;
+  /** How long it takes to get a producer id. */
+  allocationMs = 0;
   /** Node ids by `topic-partition`; -1: no leader, null: deleted. Broker 0 leads all others. */
   readonly leaders = new Map<string, number | null>();
   /** Responses of brokers to markers: an error, or none. */
@@ -65,7 +67,11 @@ export class TransactionWorld {
       config: defaultBrokerConfig(this.#overrides),
       logger: lineLogger(this.lines),
       brokers: this.#brokers(),
-      allocateProducerId: (done) => done({ errorCode: ErrorCode.NONE, producerId: this.nextProducerId++ }),
+      allocateProducerId: (done) => {
+        const allocate = () => done({ errorCode: ErrorCode.NONE, producerId: this.nextProducerId++ });
+        if (this.allocationMs === 0) allocate();
+        else host.monotonic.after(this.allocationMs, allocate);
+      },
       transactionVersion: () => this.level,
     });
     this.coordinator.attach(0, 1, this.partitions.create(0, topicConfig()), () => 1 << 20);
