@@ -1,4 +1,5 @@
 /** `Broker.isolateTests`: tells the controls through a test runner's hooks when tests begin, end and fail. */
+import { randomUUID } from 'node:crypto';
 import timers from 'node:timers/promises';
 import { TestControlError } from '../test-controls/common/errors';
 import { currentJestBlock, hasJestTestPassed, surroundJestBlocks } from './jest-internals';
@@ -10,8 +11,6 @@ const HOOK_TIMEOUT_MS = 60_000;
 const STARTING_MS = 1_000;
 /** This is taken before a test can replace it with a fake timer. */
 const delay = timers.setTimeout;
-/** Several calls of `isolateTests` may share a broker, so they count their blocks together. */
-let blockCount = 0;
 
 interface Marks {
   beginSetup(options: { readonly name: string; readonly afterFailure: boolean }): Promise<void>;
@@ -73,7 +72,8 @@ export function isolateTests(broker: () => { readonly test: Marks } | undefined,
   }
 
   async function enterBlock(): Promise<void> {
-    blocks.push(`block ${++blockCount}`);
+    // Several calls of `isolateTests` may share a broker.
+    blocks.push(`block ${randomUUID()}`);
     await marksIfAny()?.beginSetup({ name: blocks.at(-1)!, afterFailure });
   }
 
