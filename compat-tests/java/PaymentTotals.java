@@ -1,7 +1,9 @@
 import java.util.Properties;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Materialized;
 
@@ -31,6 +33,11 @@ public class PaymentTotals {
       System.out.println("state " + state);
       if (state == KafkaStreams.State.ERROR) Runtime.getRuntime().halt(1);
     });
+    // The commit of a transaction that has timed out gets INVALID_TXN_STATE, which ends a thread.
+    if (Boolean.getBoolean("survives.timeouts"))
+      streams.setUncaughtExceptionHandler(error -> error.getCause() instanceof InvalidTxnStateException
+          ? StreamThreadExceptionResponse.REPLACE_THREAD
+          : StreamThreadExceptionResponse.SHUTDOWN_CLIENT);
     streams.start();
   }
 }

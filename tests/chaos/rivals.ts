@@ -18,6 +18,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pause } from '../../src/client/cluster';
 import { SeededRandom } from '../sim/random';
 import { brokerLogs, killBrokers } from '../support/broker-process';
 import { readOptions } from '../support/options';
@@ -69,6 +70,13 @@ async function compete(
     SCENARIOS[name]!({ ...setting, random: setting.random.split(), hasFaultsLeft }),
   );
   const running = new Set(scenarios);
+  const runs = scenarios.map(async (scenario, at) => {
+    const outcome = await scenario.run();
+    running.delete(scenario);
+    print(names[at]!, outcome);
+    return outcome;
+  });
+  const outcomes = Promise.all(runs);
   const injectFaults = async (): Promise<void> => {
     for (; faultCountMin > 0; faultCount++) {
       for (const [at, scenario] of scenarios.entries()) {
@@ -79,16 +87,13 @@ async function compete(
         );
       }
       if (running.size === 0) return;
+      const startMs = performance.now();
       await brokers.injectFault();
+      // Clients back off during a fault. They get as much time again, or they would hardly compete.
+      await Promise.race([outcomes, pause(performance.now() - startMs)]);
     }
   };
-  const runs = scenarios.map(async (scenario, at) => {
-    const outcome = await scenario.run();
-    running.delete(scenario);
-    print(names[at]!, outcome);
-    return outcome;
-  });
-  return (await Promise.all([Promise.all(runs), injectFaults()]))[0];
+  return (await Promise.all([outcomes, injectFaults()]))[0];
 }
 
 /** Returns the number of scenarios that failed. */

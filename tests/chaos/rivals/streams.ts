@@ -125,7 +125,7 @@ export class StreamsRivals implements Scenario {
     const clientId = `instance${++this.#startCount}`;
     const process = new BrokerProcess({
       name: `Streams ${clientId}`,
-      command: ['java', ...compiled(programFolder, 'PaymentTotals')],
+      command: ['java', '-Dsurvives.timeouts=true', ...compiled(programFolder, 'PaymentTotals')],
       args: [bootstrap, join(folder, clientId), `client.id=${clientId}`, ...SETTINGS],
       logFile: join(folder, `${clientId}.log`),
     });
