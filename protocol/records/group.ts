@@ -1,4 +1,5 @@
 /** Records of `__consumer_offsets`: committed offsets, and groups of every protocol. */
+import { decodedEnd } from '../codec';
 import {
   array,
   between,
@@ -15,6 +16,7 @@ import {
   type ValueOf,
   zeroUuid,
 } from '../schema';
+import { readInt16, readUuid, writeUuid } from '../types';
 import {
   ConsumerGroupCurrentMemberAssignmentKey,
   ConsumerGroupCurrentMemberAssignmentValue,
@@ -240,6 +242,14 @@ export type GroupRecord = CoordinatorRecord<typeof groupRecords>;
 
 const names = namesByType(groupRecords);
 
+/**
+ * The only version of an offset with an expiry time. It has no field for the topic id, so a known one follows the body,
+ * where Kafka and earlier releases ignore it.
+ */
+const EXPIRING_OFFSET_VERSION = 1;
+const VERSION_BYTES = 2;
+const TOPIC_ID_BYTES = 16;
+
 /** Key and value as in the log; a null value deletes. Without `version`: the default of `groupRecords`. */
 export function encodeGroupRecord<N extends GroupRecordName>(
   name: N,
@@ -247,10 +257,21 @@ export function encodeGroupRecord<N extends GroupRecordName>(
   value: ValueInput<typeof groupRecords, N> | null,
   version?: number,
 ): EncodedRecord {
-  return encodeCoordinatorRecord(groupRecords, name, key, value, version);
+  const record = encodeCoordinatorRecord(groupRecords, name, key, value, version);
+  if (name !== 'OffsetCommit' || version !== EXPIRING_OFFSET_VERSION || record.value === null) return record;
+  const { topicId = zeroUuid } = value as { readonly topicId?: string };
+  if (topicId === zeroUuid) return record;
+  const extended = Buffer.concat([record.value], record.value.length + TOPIC_ID_BYTES);
+  writeUuid(extended, record.value.length, topicId);
+  return { key: record.key, value: extended };
 }
 
 /** null for a type that this broker does not know, which is skipped. @throws DecodeError */
 export function decodeGroupRecord(key: Buffer, value: Buffer | null): GroupRecord | null {
-  return decodeCoordinatorRecord(groupRecords, names, key, value);
+  const record = decodeCoordinatorRecord(groupRecords, names, key, value);
+  if (record?.name !== 'OffsetCommit' || value === null || readInt16(value, 0) !== EXPIRING_OFFSET_VERSION)
+    return record;
+  const end = decodedEnd(OffsetCommitValue, EXPIRING_OFFSET_VERSION, value, VERSION_BYTES);
+  if (value.length - end !== TOPIC_ID_BYTES) return record;
+  return { ...record, value: { ...record.value!, topicId: readUuid(value, end) } };
 }

@@ -1,6 +1,7 @@
 /** Deletion of committed offsets and groups: by age (KIP-211), on request, and with their topics. */
 import { ErrorCode } from '../../../protocol';
 import type { MachineRecord, Outcome } from '../../replicated/machine';
+import { Multimap } from '../multimap';
 import type { Group } from './group';
 import { type CommittedOffset, offsetTombstone } from './offset-records';
 import { isOf, type OffsetState } from './offsets';
@@ -67,26 +68,35 @@ export interface DeletedTopicName {
   readonly id: string;
 }
 
-/** Deletes offsets of deleted topics. At most `recordsMax` tombstones; call again for the rest. */
+/**
+ * Deletes offsets of deleted topics. At most `recordsMax` tombstones; call again for the rest. A tombstone removes the
+ * committed offset and all pending ones, so none is written if one of them belongs to a later topic with that name.
+ */
 export function tombstonesOf(
   { offsets, pendingOffsets }: OffsetState,
   deletedTopics: readonly DeletedTopicName[],
   recordsMax: number,
 ): readonly MachineRecord[] {
+  const idsByName = new Multimap();
+  for (const { name, id } of deletedTopics) idsByName.add(name, id);
+  const isDeleted = (topic: string, committed: CommittedOffset): boolean =>
+    [...idsByName.get(topic)].some((id) => isOf(committed, id));
+  const isSpared = (groupId: string, topic: string, partition: number): boolean =>
+    pendingOffsets.of({ groupId, topic, partition }).some((committed) => !isDeleted(topic, committed));
   const records: MachineRecord[] = [];
-  for (const { name, id } of deletedTopics) {
+  for (const name of new Set(deletedTopics.map((topic) => topic.name))) {
     for (const groupId of offsets.groupIdsOf(name)) {
       for (const [partition, committed] of offsets.group(groupId)!.get(name)!) {
-        if (!isOf(committed, id)) continue;
+        if (!isDeleted(name, committed) || isSpared(groupId, name, partition)) continue;
         if (records.length === recordsMax) return records;
         records.push(offsetTombstone(groupId, name, partition));
       }
     }
   }
-  const byName = new Map(deletedTopics.toReversed().map((topic) => [topic.name, topic]));
   for (const { groupId, topic, partition, committed } of pendingOffsets.all()) {
-    const deleted = byName.get(topic);
-    if (deleted === undefined || !isOf(committed, deleted.id)) continue;
+    if (!isDeleted(topic, committed) || isSpared(groupId, topic, partition)) continue;
+    const present = offsets.group(groupId)?.get(topic)?.get(partition);
+    if (present !== undefined && !isDeleted(topic, present)) continue;
     if (records.length === recordsMax) return records;
     records.push(offsetTombstone(groupId, topic, partition));
   }

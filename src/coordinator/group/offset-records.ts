@@ -2,7 +2,7 @@
 import { encodeGroupRecord } from '../../../protocol';
 import type { MachineRecord } from '../../replicated/machine';
 
-/** The only version with an expiry time per offset; it has neither epochs nor topic ids. */
+/** The only version with an expiry time per offset; it has no leader epoch. */
 const EXPIRING_OFFSET_VERSION = 1;
 
 /** A committed offset in the memory of the coordinator. */

@@ -19,6 +19,7 @@ import type {
 
 /** State of the operations below. `group` creates a group for offsets that are committed without members. */
 export interface OffsetState {
+  readonly context: Pick<GroupContext, 'image'>;
   readonly groups: ReadonlyMap<string, Group>;
   readonly offsets: OffsetStore;
   readonly pendingOffsets: PendingOffsets;
@@ -51,7 +52,7 @@ export function commitOffsets(
       if (isOutdated && request.generationId >= 0)
         return { partitionIndex, errorCode: outdatedErrorOf(request) };
       const committed = {
-        topicId: expireTimestampMs === -1 ? topicId : zeroUuid,
+        topicId,
         offset: requested.committedOffset,
         // With the old epoch, a consumer would take the offset for truncated and discard it.
         leaderEpoch: expireTimestampMs === -1 && !isOutdated ? requested.committedLeaderEpoch : -1,
@@ -139,12 +140,15 @@ export function fetchOffsets(state: OffsetState, request: FetchOffsets): Fetched
       }),
     };
   }
-  const all = [...(known ?? [])].map(([name, partitions]) => ({
-    name,
-    partitions: [...partitions].map(([index, committed]) =>
-      isUnstable(name, index) ? unstable(index) : fetched(index, committed),
-    ),
-  }));
+  const { topicsByName } = state.context.image();
+  const all = [...(known ?? [])].flatMap(([name, offsets]) => {
+    const topicId = topicsByName.get(name)?.id ?? zeroUuid;
+    const partitions = [...offsets].flatMap(([index, committed]) => {
+      if (isUnstable(name, index)) return [unstable(index)];
+      return isOf(committed, topicId) ? [fetched(index, committed)] : [];
+    });
+    return partitions.length === 0 ? [] : [{ name, partitions }];
+  });
   return { errorCode: ErrorCode.NONE, topics: all };
 }
 

@@ -83,6 +83,13 @@ export class PendingOffsets {
     return group?.has(keyOf(topicPartition)) === true;
   }
 
+  /** One offset for each transaction that has one for this partition. */
+  of(topicPartition: PartitionKey): readonly CommittedOffset[] {
+    const key = keyOf(topicPartition);
+    const producerIds = this.#byGroup.get(topicPartition.groupId)?.get(key) ?? [];
+    return Array.from(producerIds, (producerId) => this.#byProducer.get(producerId)!.get(key)!.committed);
+  }
+
   /** An offset occurs once for each transaction that contains it. */
   *all(groupId?: string): Generator<Pending> {
     for (const topicPartitions of this.#byProducer.values()) {
