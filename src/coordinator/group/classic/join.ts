@@ -80,9 +80,12 @@ export function joinGroup(
   };
 }
 
-/** The write of a new group failed: its waiting members get the error and retry. */
+/**
+ * The write of a new group failed: its waiting members get the error and retry. Once the first generation has begun,
+ * they depend on the write of its assignment instead.
+ */
 function withdraw(context: GroupContext, group: ClassicGroup, errorCode: ErrorCode): void {
-  if (group.state === 'Dead') return;
+  if (group.state === 'Dead' || group.generationId > 0) return;
   for (const member of [...group.members.values()]) removeMember(context, group, member, errorCode);
 }
 

@@ -26,9 +26,11 @@ function startGroup() {
   };
   const group = () => groups.get('g') as ClassicGroup;
   const member = { groupId: 'g', groupInstanceId: null, protocolType: 'consumer' };
-  /** null: the join waits. */
-  const join = (memberId: string, written: ErrorCode = ErrorCode.NONE): JoinedGroup | null => {
-    let joined: JoinedGroup | null = null;
+  const beginJoin = (
+    memberId: string,
+    requiresKnownMemberId: boolean,
+    respond: (joined: JoinedGroup) => void,
+  ) => {
     const request = {
       ...member,
       memberId,
@@ -37,11 +39,16 @@ function startGroup() {
       protocols: [{ name: 'range', metadata: Buffer.alloc(0) }],
       sessionTimeoutMs: 45_000,
       rebalanceTimeoutMs: 300_000,
-      requiresKnownMemberId: true,
+      requiresKnownMemberId,
       canSkipAssignment: true,
       reason: null,
     };
-    joinGroup(context, table, request, (response) => {
+    return joinGroup(context, table, request, respond);
+  };
+  /** null: the join waits. */
+  const join = (memberId: string, written: ErrorCode = ErrorCode.NONE): JoinedGroup | null => {
+    let joined: JoinedGroup | null = null;
+    beginJoin(memberId, true, (response) => {
       joined = response;
     }).settled(written);
     // This stands for the end of the initial delay.
@@ -53,7 +60,7 @@ function startGroup() {
     const request = { ...member, generationId, memberId, protocolName: 'range', assignments: [] };
     syncGroup(context, group(), request, () => {}).settled(written);
   };
-  return { join, lines, sync };
+  return { beginJoin, context, group, join, lines, sync };
 }
 
 test('no rebalance waits for a member id that was not sent because the new group could not be stored', () => {
@@ -73,4 +80,13 @@ test('the log says why an assignment could not be stored', () => {
   const { join, lines, sync } = startGroup();
   sync(join(join('')!.memberId)!, ErrorCode.NOT_ENOUGH_REPLICAS);
   expect(lines.join('\n')).toContain('could not be stored (NOT_ENOUGH_REPLICAS)');
+});
+
+// Without members, a group that awaits its assignment would never become empty, and could not be deleted.
+test('a write of a new group that times out after its first generation has begun removes no members', () => {
+  const { beginJoin, context, group } = startGroup();
+  const { settled } = beginJoin('', false, () => {});
+  completeJoin(context, group());
+  settled(ErrorCode.REQUEST_TIMED_OUT);
+  expect([group().state, group().memberCount]).toEqual(['CompletingRebalance', 1]);
 });
