@@ -1,5 +1,6 @@
 /** Resolves a group's regular expressions to topics, asynchronously to its heartbeats. */
 
+import { ErrorCode } from '../../../../protocol';
 import type { MachineRecord } from '../../../replicated/machine';
 import { compilePattern, matchForOneTurn } from '../../../text/regex/re2';
 import { nothingToWrite, type Step } from '../context';
@@ -133,5 +134,8 @@ function keep(
       isNew ? 'the topics that match a subscribed pattern changed' : TOPICS_CHANGED,
     );
   }
-  return { records, settled: () => {}, replayed: () => {} };
+  const settled = (errorCode: ErrorCode): void => {
+    if (errorCode !== ErrorCode.NONE) group.matchedTopics = null;
+  };
+  return { records, settled, replayed: () => {} };
 }
