@@ -245,17 +245,22 @@ export class ServedPartition {
       done(ErrorCode.NONE, known);
       return;
     }
-    const { host } = this.#options;
+    const nowMs = this.#options.host.brokerTime.nowMs();
+    const configured = (): number => startTimestamp(this.#options, this.place.groupId, nowMs);
+    const chosen = configured();
     const request = (timestamp: number): void =>
       this.log.listOffset(
         { timestamp, isolation: 'read_uncommitted', currentLeaderEpoch: this.leaderEpoch },
         ({ errorCode, offset }) => {
+          // The start offset is final, and this broker may have learned of other settings while it waited.
+          if (this.#options.lag?.hasMissedGroupSettings || configured() !== chosen)
+            return done(ErrorCode.NOT_LEADER_OR_FOLLOWER, -1);
           // No record is at or after that timestamp: the group starts at the end of the log.
           if (errorCode === ErrorCode.NONE && offset < 0 && timestamp >= 0) request(-1);
           else done(errorCode, offset);
         },
       );
-    request(startTimestamp(this.#options, this.place.groupId, host.brokerTime.nowMs()));
+    request(chosen);
   }
 
   acknowledge(memberId: string, batches: readonly AcknowledgedBatch[], done: Settled): void {

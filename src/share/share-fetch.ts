@@ -58,8 +58,6 @@ export class ShareFetch {
   readonly #context: ShareFetchContext;
   readonly #request: FetchRequest;
   readonly #isolation: Isolation;
-  /** The group's start offset, isolation and delivery limit may have changed, so this fetch acquires nothing. */
-  readonly #hasOldSettings: boolean;
   readonly #untilMs: number;
   #done: ((partitions: readonly Fetched[]) => void) | null;
   readonly #onError: (error: unknown) => void;
@@ -82,7 +80,6 @@ export class ShareFetch {
     this.#context = context;
     this.#request = request;
     this.#isolation = isolationOf(context.source, request.groupId);
-    this.#hasOldSettings = context.source.lag?.hasMissedGroupSettings === true;
     this.#untilMs = context.host.monotonic.nowMs() + request.waitMs;
     this.#done = done;
     this.#onError = onError;
@@ -106,6 +103,13 @@ export class ShareFetch {
       });
     this.#look();
   });
+
+  /** The group's start offset, isolation or delivery limit may have changed, so this fetch acquires nothing. */
+  get #hasOldSettings(): boolean {
+    const { source } = this.#context;
+    if (source.lag?.hasMissedGroupSettings) return true;
+    return isolationOf(source, this.#request.groupId) !== this.#isolation;
+  }
 
   cancel(): void {
     this.#stopWaiting();
@@ -291,6 +295,7 @@ export class ShareFetch {
     if (outcome.errorCode !== ErrorCode.NONE) return drop(refusalOf(outcome.errorCode));
     // The member has left, or another broker leads now: no request would release the records.
     if (this.#done === null || served.isFenced) return drop(null);
+    if (this.#hasOldSettings) return drop(null);
     const read = readBatches(outcome.buffers);
     served.noteRead(read, outcome.sizeBytes);
     const batches = withoutLongGaps(read, fetchOffset);

@@ -26,6 +26,7 @@ const sharePartition: SharePartitionId = { groupId: 'g', topicId: TOPIC_ID, part
 
 export class ShareWorld {
   readonly compactionHolds = { isHeld: false };
+  readonly lag = { isBehind: false, hasMissedGroupSettings: false, hasMissedDeletionOf: () => false };
   readonly partitions: PartitionWorld;
   readonly #overrides: Readonly<Record<string, string>>;
   states!: LocalShareStates;
@@ -100,6 +101,7 @@ export class ShareWorld {
       host,
       config,
       image,
+      lag: this.lag,
       states: this.states,
       deadLetters: new DeadLetterWriter({ host, config, image, logger: lineLogger(this.lines), route }),
       deadlines: new DeadlineHeap(host.brokerTime),
