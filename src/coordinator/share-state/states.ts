@@ -213,8 +213,8 @@ const refusal = (errorCode: ErrorCode, errorMessage = errorOf(errorCode)?.descri
 const stepsWith = (updatesMax: number): Steps => ({
   initialize(shard, place, { keepsBegun, stateEpoch, startOffset }, nowMs) {
     const known = shard.get(place);
+    if (known !== undefined && keepsBegun) return done([]);
     if (known !== undefined && known.stateEpoch > stateEpoch) return refusal(ErrorCode.FENCED_STATE_EPOCH);
-    if (keepsBegun && known?.stateEpoch === stateEpoch) return done([]);
     const state = {
       place,
       stateEpoch,

@@ -34,8 +34,8 @@ export interface StateCalls {
       readonly stateEpoch: number;
       readonly startOffset: number;
       /**
-       * Leaves a state that already has this epoch unchanged: the request may be a retry, and the group may
-       * have advanced.
+       * Leaves an existing state unchanged, whatever its epoch: the request may be a retry, and the group may
+       * have advanced or had its offset altered.
        */
       readonly keepsBegun: boolean;
     };

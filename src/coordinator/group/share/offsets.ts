@@ -31,19 +31,22 @@ function refusalOf(table: GroupTable, group: ShareGroup): GroupError | null {
   return errorCode === ErrorCode.NONE ? null : new GroupError(errorCode, textOf(errorCode) ?? '');
 }
 
-/** Marks these partitions as initialized, so they can be assigned. The next heartbeat initializes the others. */
+/**
+ * Marks these partitions as initialized, so they can be assigned, unless their deletion has been decided meanwhile. The
+ * next heartbeat initializes the others.
+ */
 export function begun(table: GroupTable, groupId: string, topicPartitions: Assignment): Change<null> {
   const group = table.groups.get(groupId);
   if (!(group instanceof ShareGroup)) return unchanged(null);
-  const { image } = table.context;
+  const { deleting, initializing } = group.topics;
   const started = new Map<string, TopicState>();
   for (const [topicId, partitions] of topicPartitions) {
-    const name = group.topics.initializing.get(topicId)?.name ?? image().topicsById.get(topicId)?.name;
-    if (name !== undefined) started.set(topicId, { name, partitions });
+    const name = initializing.get(topicId)?.name;
+    if (name !== undefined && !deleting.has(topicId)) started.set(topicId, { name, partitions });
   }
   const topics = {
     ...group.topics,
-    initializing: without(group.topics.initializing, topicPartitions),
+    initializing: without(initializing, topicPartitions),
     initialized: joined(group.topics.initialized, started),
   };
   return {

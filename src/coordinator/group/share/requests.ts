@@ -20,7 +20,7 @@ import {
   offsetsDeleted,
   textOf,
 } from './offsets';
-import { requestAll, succeeded } from './states';
+import { requestAll, StateChanges, succeeded } from './states';
 import type {
   AlteredShareOffsets,
   AlterShareOffsets,
@@ -61,11 +61,13 @@ const protocol: GroupProtocol<ShareHeartbeat, HeartbeatResult, DescribedShareGro
 export class LocalShareGroups implements ShareGroups {
   readonly #all: GroupOperations;
   readonly #states: ShareStates;
+  readonly #changes: StateChanges;
   readonly #requests: GroupRequests<ShareHeartbeat, HeartbeatResult, DescribedShareGroup>;
 
   constructor(all: GroupOperations, states: ShareStates) {
     this.#all = all;
     this.#states = states;
+    this.#changes = new StateChanges(states);
     this.#requests = new GroupRequests(all, protocol);
   }
 
@@ -86,7 +88,7 @@ export class LocalShareGroups implements ShareGroups {
         partition,
         asked: { stateEpoch, startOffset, keepsBegun: true },
       }));
-    requestAll(this.#states, 'initialize', requested, (responses) => {
+    this.#changes.request(groupId, 'initialize', requested, (responses) => {
       const found = succeeded(requested, responses);
       this.#change(groupId, (shard) => begun(shard, groupId, found));
     });
@@ -188,7 +190,7 @@ export class LocalShareGroups implements ShareGroups {
     const topicPartitions = [
       ...new Map(named.map((sharePartition) => [keyOf(sharePartition), sharePartition])).values(),
     ];
-    requestAll(this.#states, 'initialize', topicPartitions, (responses) => {
+    this.#changes.request(groupId, 'initialize', topicPartitions, (responses) => {
       const responseOf = new Map(
         topicPartitions.map((sharePartition, at) => [keyOf(sharePartition), responses[at]!]),
       );
@@ -232,7 +234,7 @@ export class LocalShareGroups implements ShareGroups {
     done: (response: DeletedShareOffsets) => void,
   ): void {
     const requested = places.map((sharePartition) => ({ ...sharePartition, asked: null }));
-    requestAll(this.#states, 'delete', requested, (responses) => {
+    this.#changes.request(groupId, 'delete', requested, (responses) => {
       const errors = new Map<string, ErrorCode>();
       for (const [at, { errorCode }] of responses.entries())
         if (errorCode !== ErrorCode.NONE) errors.set(places[at]!.topicId, errorCode);
@@ -264,7 +266,7 @@ export class LocalShareGroups implements ShareGroups {
           return;
         }
         const requested = topicPartitions.map((sharePartition) => ({ ...sharePartition, asked: null }));
-        requestAll(this.#states, 'delete', requested, (responses) => {
+        this.#changes.request(groupId, 'delete', requested, (responses) => {
           const failure = responses.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
           done(failure?.errorCode ?? ErrorCode.NONE);
         });

@@ -29,6 +29,58 @@ export function requestAll<Call extends StateCall>(
   );
 }
 
+interface StateChange {
+  readonly call: 'delete' | 'initialize';
+  /** null once it has been called. */
+  start: (() => void) | null;
+}
+
+/**
+ * Keeps the initializations and deletions of each group in the order of their decisions. Requests are retried
+ * independently and a deletion has no epoch, so a late one would remove the state that a new member needs.
+ */
+export class StateChanges {
+  readonly #states: ShareStates;
+  /** The unfinished changes by group id. Those before the first change of the other kind are in progress. */
+  readonly #queues = new Map<string, Set<StateChange>>();
+
+  constructor(states: ShareStates) {
+    this.#states = states;
+  }
+
+  /** See `requestAll`. */
+  request<Call extends StateChange['call']>(
+    groupId: string,
+    call: Call,
+    topicPartitions: readonly RequestedState<Call>[],
+    done: (responses: readonly StateResult<Call>[]) => void,
+  ): void {
+    const queue = this.#queues.get(groupId) ?? new Set();
+    const finish = (responses: readonly StateResult<Call>[]): void => {
+      queue.delete(change);
+      if (queue.size === 0) this.#queues.delete(groupId);
+      done(responses);
+      startDue(queue);
+    };
+    const change: StateChange = {
+      call,
+      start: () => requestAll(this.#states, call, topicPartitions, finish),
+    };
+    this.#queues.set(groupId, queue.add(change));
+    startDue(queue);
+  }
+}
+
+function startDue(queue: ReadonlySet<StateChange>): void {
+  const [first] = queue;
+  for (const change of queue) {
+    const { call, start } = change;
+    if (call !== first!.call) return;
+    change.start = null;
+    start?.();
+  }
+}
+
 /** The partitions whose requests succeeded, by topic. */
 export function succeeded(
   topicPartitions: readonly SharePartitionId[],
