@@ -14,7 +14,7 @@ import {
   type Snapshot,
   type TopicFilter,
 } from './managed-consumer';
-import { Reader, type ReaderOptions, type ReadRecord } from './reader';
+import { type Position, Reader, type ReaderOptions, type ReadRecord } from './reader';
 import { targetOf } from './start-offsets';
 import type { TopicChange } from './watched-topics';
 
@@ -122,6 +122,8 @@ export class PollingConsumer {
       if (!(mayRecover && (await this.#consumer.maybeRecover(error)))) throw error;
       this.#polledCount = 0;
       this.#warnOfDelays();
+      // The reader's positions must not replace those that were just reset.
+      if (this.#reading?.snapshot.isStale()) this.#reading = null;
       return [];
     }
   }
@@ -139,9 +141,7 @@ export class PollingConsumer {
     }
     // The reader also passes transaction markers and aborted records.
     snapshot.advance(reader.positions);
-    for (const position of reader.positions)
-      if (position.offset >= (position.endOffset ?? Number.POSITIVE_INFINITY))
-        this.#unread!.delete(partitionKey(position));
+    this.#noteEnds(reader.positions);
   }
 
   /** Commits and leaves the group. A poll in progress ends without an error. Returns why the commit failed, or null. */
@@ -166,7 +166,14 @@ export class PollingConsumer {
       return endOffset === undefined ? [] : { ...position, endOffset };
     });
     this.#reading = { snapshot, reader: new Reader(this.#consumer.fetcher, positions, this.#options.reader) };
+    this.#noteEnds(positions);
     this.#options.onPositions?.(performance.now() - startMs, needsJoin);
+  }
+
+  #noteEnds(positions: readonly Position[]): void {
+    for (const position of positions)
+      if (position.offset >= (position.endOffset ?? Number.POSITIVE_INFINITY))
+        this.#unread!.delete(partitionKey(position));
   }
 
   /** An election is no reason for a warning. */
