@@ -1158,7 +1158,7 @@ components:
       properties:
         records: { type: array, items: { $ref: '#/components/schemas/Record' } }
         cursor: { type: string, description: Continues after these records. }
-        unavailable_partitions: { type: array, items: { type: integer }, description: The partitions that allow_partial has left out. }
+        unavailable_partitions: { type: array, items: { type: integer }, description: The partitions without a leader that this page leaves out. }
     InstanceConfig:
       type: object
       properties:

@@ -65,8 +65,15 @@ async function read(call: Call): Promise<ApiResponse> {
   let positions = await startOf(call, cluster);
   if (accepted !== EVENT_STREAM) {
     let page = await next(positions, timeoutMs);
-    if (page.unavailable.length > 0 && !allowsPartial)
-      page = await cluster.retrying(async () => complete(await next(positions, REPEATED_READ_MS)));
+    // A caller that follows a cursor reads on until a page is empty, so only that page could hide a partition from it.
+    const followsCursor = cursorIn(call) !== null;
+    const isIncomplete = ({ records, unavailable }: Page): boolean =>
+      unavailable.length > 0 && !allowsPartial && !(followsCursor && records.length > 0);
+    if (isIncomplete(page))
+      await cluster.retrying(async () => {
+        page = await next(positions, REPEATED_READ_MS);
+        if (isIncomplete(page)) throw unavailableError(page.unavailable[0]!);
+      });
     // Redpanda's HTTP Proxy has this route, and its clients accept a format's media type.
     if (call.params.partition !== undefined && formatAccepted(accepted) !== undefined)
       return responseOf(200, accepted, [jsonList(page.records)]);
@@ -93,16 +100,16 @@ async function read(call: Call): Promise<ApiResponse> {
   return eventStream(signal, first + (await nextEvents(0)), () => nextEvents(KEEP_ALIVE_MS));
 }
 
-/** @throws ResponseError  if the page leaves out a partition, which a caller could take for the end of its records. */
-function complete(page: Page): Page {
-  const [missing] = page.unavailable;
-  if (missing === undefined) return page;
-  throw new ResponseError(
+const unavailableError = ({ partition, topic }: PartitionOffset): ResponseError =>
+  new ResponseError(
     ErrorCode.LEADER_NOT_AVAILABLE,
-    `Topic ${missing.topic}, partition ${missing.partition}`,
+    `Topic ${topic}, partition ${partition}`,
     'The partition is unavailable. To read only the available partitions, set allow_partial=true',
   );
-}
+
+/** A browser reconnects to the same URL, so the header has priority. */
+const cursorIn = ({ query, request }: Call): string | null =>
+  request.headers['last-event-id']?.toString() || query.text('cursor');
 
 function pageOptionsOf({
   accepted,
@@ -172,13 +179,12 @@ function withNewPartitions(
 }
 
 async function startOf(call: Call, cluster: Cluster): Promise<readonly PartitionOffset[]> {
-  const { accepted, params, query, request } = call;
+  const { accepted, params, query } = call;
   const topic = params.topic!;
   if (['cursor', 'offset', 'timestamp'].filter((name) => query.value(name) !== null).length > 1)
     throw badRequest('Set only one of cursor, offset and timestamp');
   const indexes = await partitionsOf(call, cluster);
-  // A browser reconnects to the same URL, so the header has priority.
-  const cursor = request.headers['last-event-id']?.toString() || query.text('cursor');
+  const cursor = cursorIn(call);
   if (cursor !== null) return withNewPartitions(call, parseCursor(topic, cursor, new Set(indexes)), indexes);
   const partitions = indexes.map((partition) => ({ topic, partition }));
   // The unescaped plus sign of a time zone arrives as a space.

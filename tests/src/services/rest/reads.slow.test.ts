@@ -430,6 +430,18 @@ describe('a read without a group', () => {
     ]);
   });
 
+  test.each([
+    ['cursor=0:0,1:0', [[ONE]], { cursor: '1:0,0:1', unavailable_partitions: [1] }],
+    ['cursor=0:0,1:0', [], { error_code: 50003 }],
+    ['offset=0', [[ONE]], { error_code: 50003 }],
+  ])('from %s with the records %j and a partition without a leader', async (start, results, expected) => {
+    const partitions = [0, -1].map((leaderId, partitionIndex) => ({ partitionIndex, leaderId }));
+    rest.onMetadata = () => ({ topics: [{ name: 't', partitions }] });
+    rest.onFetch = () => (rest.nowMs += 30_000);
+    rest.results = results;
+    expect(await rest.json(`GET /topics/t/records?${start}`)).toMatchObject(expected);
+  });
+
   test('gets no client without the permission', async () => {
     rest.permissions = NO_RIGHTS;
     expect([(await rest.json(READ)).error_code, rest.clients]).toEqual([40301, []]);
