@@ -1,11 +1,13 @@
 /** Controller operation that creates topics. */
 
 import { ErrorCode, zeroUuid } from '../../../protocol';
+import type { BrokerConfig } from '../../config/broker-config';
 import { checkTopicConfigs } from '../../config/topic-config';
 import type { MutationOrigin } from '../../quotas/client-quotas';
 import { type ApiError, refused } from '../api-error';
 import { uncordonedBrokers } from '../cordoned';
 import { servesMoves } from '../features';
+import { REPLICATION_FACTOR_KEYS } from '../internal-topics';
 import type { MetadataRecord } from '../records';
 import { checkSchemasPartitions, isProtectedSchemasTopic } from '../schemas-topic';
 import { newTopicId } from '../topic-id';
@@ -179,14 +181,15 @@ function chooseReplicas(
   let replicationFactor = wanted;
   if (!canPlace(brokers, wanted, state.image.features)) {
     const isOfRegistry = isProtectedSchemasTopic(topic.name, state.image);
-    const mayClamp = config.clampReplicationFactor || isInternalTopicName(topic.name) || isOfRegistry;
+    const isUpperBound = hasUpperBound(topic, config);
+    const mayClamp =
+      config.clampReplicationFactor || isInternalTopicName(topic.name) || isOfRegistry || isUpperBound;
     if (possible === 0 || !mayClamp) return tooFewBrokers(wanted, brokers);
     replicationFactor = possible;
-    // The registry's default is meant for clusters, so the user of a single broker has nothing to correct.
+    // These defaults are meant for clusters, so the user of a single broker has nothing to correct.
     const isExpected =
-      isOfRegistry &&
       state.image.brokers.size === 1 &&
-      !config.settings.has('registry.topic.replication.factor');
+      (isUpperBound || (isOfRegistry && !config.settings.has('registry.topic.replication.factor')));
     if (!isExpected)
       notices.push(
         `Topic '${topic.name}' gets ${replicationFactor} of the ${wanted} requested replicas: there are not enough brokers.`,
@@ -195,6 +198,16 @@ function chooseReplicas(
   // The first leader is random, and successive topics begin with different followers within each rack.
   const start = random.below(brokers.length) + brokers.length * state.image.topicsById.size;
   return placeElectable(brokers, partitionCount, replicationFactor, start, reaches);
+}
+
+/** Whether the topic's factor is only assumed: a node that names one controller assumes a cluster, but may be alone. */
+function hasUpperBound({ name, replicationFactor }: CreatableTopic, config: BrokerConfig): boolean {
+  const { cluster, shippedKeys } = config;
+  if (cluster === null || cluster.voters.length > 1 || cluster.bootstrapServers.length > 1) return false;
+  if (replicationFactor === -1) return shippedKeys.has('default.replication.factor');
+  return Object.entries(REPLICATION_FACTOR_KEYS).some(
+    ([topic, key]) => topic === name && shippedKeys.has(key),
+  );
 }
 
 function* recordsOf(

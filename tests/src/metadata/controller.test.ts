@@ -257,6 +257,26 @@ describe('create topics', () => {
     },
   );
 
+  test.each([
+    ['t', -1, 'true'],
+    ['t', -1, 'false'],
+    ['__consumer_offsets', 3, 'true'],
+  ])(
+    'the only node of a quorum creates %s with the default factor (%i, clamping %s) without a warning',
+    (name, replicationFactor, clamp) => {
+      const config = {
+        'controller.quorum.voters': '1@localhost:9093',
+        'controller.listener.names': 'CONTROLLER',
+        listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+        'replication.factor.clamp': clamp,
+      };
+      const machine = metadataMachine({ brokers: [1] });
+      expect(create({ machine, config }, [topic(name, { replicationFactor })])).toMatch(
+        / NONE id=new0 partitions=1 replicas=1$/,
+      );
+    },
+  );
+
   test('internal topics clamp their replication factor; user topics do where the configuration says so', () => {
     const machine = metadataMachine({ brokers: [1] });
     const wanted = { numPartitions: 1, replicationFactor: 3 };
