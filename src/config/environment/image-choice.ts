@@ -2,6 +2,7 @@
  * Detects the image that a container's variables were written for. Files often keep variables of an image that they used
  * before, so the settings that a broker cannot do without decide: its listeners, its roles or ZooKeeper, and its id.
  */
+import { listElements } from '../keys';
 import { MOUNTED_FILE } from './apache';
 import { hasBitnamiFiles, hasBitnamiSigns } from './bitnami';
 import { loginFileOf } from './users';
@@ -18,7 +19,8 @@ export function dialectOf(sources: ContainerSources): DialectName {
   if (hasBitnamiSigns(sources) && !isForAnotherImage(sources)) return 'bitnami';
   if (sources.file(MOUNTED_FILE) !== null) return 'apache';
   // Wurstmeister's image has no KRaft, and Debezium's has its own variable for the roles.
-  if (has(/^KAFKA_PROCESS_ROLES$/)) return apacheOrConfluent(sources);
+  if (has(/^KAFKA_PROCESS_ROLES$/))
+    return needsCommands(sources) ? 'wurstmeister' : apacheOrConfluent(sources);
   if (has(/^(?:NODE_ROLE|ZOOKEEPER_CONNECT)$/) && !has(/^KAFKA_ZOOKEEPER_CONNECT$/)) return 'debezium';
   return hasWurstmeisterSigns(sources) ? 'wurstmeister' : apacheOrConfluent(sources);
 }
@@ -36,6 +38,13 @@ export function earlierDialectOf(sources: ContainerSources): DialectName {
 
 const hasWurstmeisterSigns = ({ variables }: ContainerSources): boolean =>
   ownVariables.some((name) => variables.has(name));
+
+/** Whether an address or the id is incomplete without the commands of wurstmeister's image. */
+const needsCommands = (sources: ContainerSources): boolean =>
+  [...sources.variables].some(
+    ([name, value]) => PLAIN_ESSENTIAL.test(name) && /_\{\w+_COMMAND\}/.test(value),
+  ) ||
+  (hasVariable(sources, /^BROKER_ID_COMMAND$/) && !hasVariable(sources, /^KAFKA_(?:NODE|BROKER)_ID$/));
 
 /** With advertised listeners, these two images give the variables the same meaning. */
 const apacheOrConfluent = (sources: ContainerSources): DialectName =>
@@ -61,9 +70,17 @@ function isForAnotherImage(sources: ContainerSources): boolean {
   return !has(BITNAMI_ESSENTIAL) && (has(PLAIN_ESSENTIAL) || has(OTHER_ESSENTIAL));
 }
 
-/** Without KRaft, that image does not start unless plaintext is allowed, or its own variables name the users for SASL. */
+/**
+ * Whether the listeners depend on that image's variables: to allow plaintext, which it required until August 2023, to give
+ * them a protocol, or to name the users for SASL.
+ */
 function needsBitnami(sources: ContainerSources): boolean {
   if (hasVariable(sources, /^ALLOW_PLAINTEXT_LISTENER$/)) return true;
+  const advertised = listElements(sources.variables.get('KAFKA_ADVERTISED_LISTENERS') ?? '');
+  const lacksProtocols =
+    advertised.some((listener) => !/^(?:SASL_)?(?:PLAINTEXT|SSL):/i.test(listener)) &&
+    !hasVariable(sources, /^KAFKA_LISTENER_SECURITY_PROTOCOL_MAP$/);
+  if (lacksProtocols && hasVariable(sources, /^KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP$/)) return true;
   const hasLogins = loginFileOf(sources) !== '' || hasVariable(sources, /^KAFKA_(?!CFG_)\w*JAAS_CONFIG$/);
   const hasSasl = [...sources.variables].some(
     ([name, value]) => name.includes('LISTENER') && value.includes('SASL_'),

@@ -49,6 +49,32 @@ test('an ignored variable is reported with the reason', () => {
   });
 });
 
+test.each([
+  [
+    { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://h_{HOSTNAME_COMMAND}:9092', HOSTNAME_COMMAND: 'hostname' },
+    ['advertised.listeners', 'PLAINTEXT://h1:9092'],
+  ],
+  [
+    { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://h:_{PORT_COMMAND}', PORT_COMMAND: 'port' },
+    ['advertised.listeners', 'PLAINTEXT://h:1'],
+  ],
+  [{ KAFKA_NODE_ID: '', BROKER_ID_COMMAND: 'id' }, ['broker.id', '1']],
+])('with KRaft, the command that completes an essential setting in %j still runs', (variables, setting) => {
+  expect([...readEnvironment(sourcesOf({ ...KRAFT, ...variables }), null).settings]).toContainEqual(setting);
+});
+
+test.each([
+  ['INSIDE', 'bitnami'],
+  ['PLAINTEXT', 'confluent'],
+])('with ZooKeeper and a protocol map only in CFG, a listener named %s selects %s', (name, dialect) => {
+  const variables = {
+    KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+    KAFKA_ADVERTISED_LISTENERS: `${name}://kafka:9092`,
+    KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP: `${name}:PLAINTEXT`,
+  };
+  expect(readEnvironment(sourcesOf(variables), null).dialect).toBe(dialect);
+});
+
 test('a file that suits two images loses the variables of neither', () => {
   const { settings } = readEnvironment(
     sourcesOf({
