@@ -1,6 +1,6 @@
 /** `Broker.isolateTests`: tells the controls through a test runner's hooks when tests begin, end and fail. */
-import { randomUUID } from 'node:crypto';
 import timers from 'node:timers/promises';
+import { nodeRandom } from '../host/node/host';
 import { TestControlError } from '../test-controls/common/errors';
 import { currentJestBlock, hasJestTestPassed, surroundJestBlocks } from './jest-internals';
 import { type MochaSuite, surroundMochaBlocks } from './mocha-internals';
@@ -73,7 +73,7 @@ export function isolateTests(broker: () => { readonly test: Marks } | undefined,
 
   async function enterBlock(): Promise<void> {
     // Several calls of `isolateTests` may share a broker.
-    blocks.push(`block ${randomUUID()}`);
+    blocks.push(`block ${nodeRandom().bytes(8).toString('hex')}`);
     await marksIfAny()?.beginSetup({ name: blocks.at(-1)!, afterFailure });
   }
 
