@@ -435,9 +435,7 @@ export class GroupOperations implements CommonGroups {
     return this.#shards.repeat(retentionCheckIntervalMs, {
       run: ({ runtime }) => {
         removeRewoundMembers(runtime);
-        // Subscriptions by pattern protect offsets, and depend on the image.
-        if (!this.#options.lag?.isBehind)
-          sweepExpired(runtime, offsetsRetentionMs, this.#options.host.endOfTurn);
+        sweepExpired(runtime, offsetsRetentionMs, this.#options.host.endOfTurn);
       },
       hasWorkIn: ({ runtime }, aheadMs) =>
         hasExpired(runtime.machine, offsetsRetentionMs, brokerTime.nowMs() + aheadMs),

@@ -18,7 +18,7 @@ const LIMITS: SweepLimits = { groupsMax: 25, recordsMax: 1_000 };
 export const hasExpired = (shard: GroupShard, retentionMs: number, nowMs: number): boolean =>
   [...shard.groups.keys()].some((groupId) => expireGroup(shard, groupId, retentionMs, nowMs).length > 0);
 
-/** Deletes expired offsets of all groups. */
+/** Deletes expired offsets of all groups. It ends early if the metadata is old. */
 export function sweepExpired(
   runtime: Runtime<GroupShard>,
   retentionMs: number,
@@ -36,6 +36,8 @@ function sweepFrom(
   groupIds: readonly string[],
   from: number,
 ): void {
+  // Subscriptions by pattern protect offsets, and depend on the image.
+  if (runtime.machine.context.lag?.isBehind) return;
   const { groupsMax, recordsMax } = limits;
   let at = from;
   runtime.operate(

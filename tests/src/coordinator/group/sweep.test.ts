@@ -12,6 +12,7 @@ const limits = { groupsMax: 3, recordsMax: 3 };
 
 let world: PartitionWorld;
 let runtime: LogRuntime<GroupShard>;
+const lag = { isBehind: false, hasMissedGroupSettings: false, hasMissedDeletionOf: () => false };
 
 /** Commits offsets for the first partitions of a topic. A producer commits them in a transaction that stays open. */
 function commit(groupId: string, topic: string, partitionCount: number, producerId = -1): void {
@@ -48,7 +49,8 @@ function left(): string[] {
 beforeEach(() => {
   world = new PartitionWorld();
   const { host } = world.machine;
-  runtime = runtimeOn(new GroupShard(groupContext(), groupKinds), world.create(), host);
+  lag.isBehind = false;
+  runtime = runtimeOn(new GroupShard({ ...groupContext(), lag }, groupKinds), world.create(), host);
   world.until(() => runtime.isReady);
 });
 
@@ -61,6 +63,20 @@ test('one sweep deletes all expired groups, a few at a time', () => {
   world.pass(1_000);
   expect(left()).toEqual(['open t:0?']);
   expect([...runtime.machine.groups.keys()]).toEqual(['open']);
+});
+
+test('a sweep ends when the metadata turns out to be old, and the next one deletes the rest', () => {
+  for (let at = 0; at < 5; at++) commit(`g${at}`, 't', 1);
+  world.pass(100);
+  const twoGroups = { groupsMax: 2, recordsMax: 10 };
+  sweepExpired(runtime, 0, world.machine.host.endOfTurn, twoGroups);
+  lag.isBehind = true;
+  world.pass(1_000);
+  expect(left()).toEqual(['g2 t:0', 'g3 t:0', 'g4 t:0']);
+  lag.isBehind = false;
+  sweepExpired(runtime, 0, world.machine.host.endOfTurn, twoGroups);
+  world.pass(1_000);
+  expect(left()).toEqual([]);
 });
 
 // Its tombstone would otherwise come before those of its offsets, which a reader would take for a new group.
