@@ -89,7 +89,10 @@ export class LocalShareGroups implements ShareGroups {
         asked: { stateEpoch, startOffset, keepsBegun: true },
       }));
     this.#changes.request(groupId, 'initialize', requested, (responses) => {
-      const found = succeeded(requested, responses);
+      const found = new Map(succeeded(requested, responses));
+      // The retry would take the rest of a partly initialized topic for added partitions, and start them at offset 0.
+      for (const [at, { topicId }] of requested.entries())
+        if (responses[at]!.errorCode !== ErrorCode.NONE) found.delete(topicId);
       this.#change(groupId, (shard) => begun(shard, groupId, found));
     });
   }

@@ -11,6 +11,8 @@ let states: ShareStates;
 /** The next request of this kind is delayed until `deliver`. */
 let delayedCall: StateCall | null;
 let deliver: () => void;
+/** Ends the delayed request without any effect. */
+let giveUp: () => void;
 
 class DelayingWorld extends ShareGroupWorld {
   protected override shareStates(host: Host): ShareStates {
@@ -19,6 +21,10 @@ class DelayingWorld extends ShareGroupWorld {
       request(call, ...rest) {
         if (call !== delayedCall) return states.request(call, ...rest);
         delayedCall = null;
+        giveUp = () => {
+          rest[2]({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null, found: null });
+          world.partitions.pass(200);
+        };
         deliver = () => {
           states.request(call, ...rest);
           world.partitions.pass(200);
@@ -71,6 +77,17 @@ test('a repeated initialization keeps the progress that the group has made since
   world.request((done) => states.request('write', sharePartition, progress, done));
   deliver();
   expect(read().found).toMatchObject({ startOffset: 40 });
+});
+
+test('a partition whose first initialization failed is not taken for one that was added to its topic', () => {
+  world.topic('t', 2);
+  delayedCall = 'initialize';
+  beat('a', 0);
+  giveUp();
+  beat('a', 0);
+  expect(read().found).toMatchObject({ startOffset: -1 });
+  const group = world.coordinator.runtimeOf('g')!.machine.groups.get('g') as ShareGroup;
+  expect(group.topics.initialized.get(topicIdOf('t'))?.partitions).toEqual([0, 1]);
 });
 
 test('an altered offset is kept if the group coordinator could not record its initialization', () => {
