@@ -1,7 +1,7 @@
 import { withoutRecursion } from './without-recursion';
 
 /** Each pending write holds a batch and a ticket, which are a hundred times the size of its item in the request. */
-const PENDING_MAX = 2_000;
+export const PENDING_MAX = 2_000;
 
 /** Calls `request` for each item with bounded concurrency, then `done` with the results in the items' order. */
 export function inOrder<Item, Result = void>(

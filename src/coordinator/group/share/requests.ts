@@ -20,7 +20,7 @@ import {
   offsetsDeleted,
   textOf,
 } from './offsets';
-import { requestAll, StateChanges, succeeded } from './states';
+import { pendingStatesMax, requestAll, StateChanges, succeeded } from './states';
 import type {
   AlteredShareOffsets,
   AlterShareOffsets,
@@ -35,9 +35,6 @@ import type {
 
 /** Kafka's message, which its command line tool prints. */
 const NO_SUCH_TOPIC = 'This server does not host this topic-partition.';
-
-/** Each state's key has the group id. States beyond this total length stay pending, and a later heartbeat retries them. */
-const BEGIN_ID_LENGTH_MAX = 8_000_000;
 
 const failed = (errorCode: ErrorCode, errorMessage: string | null = textOf(errorCode)) => ({
   errorCode,
@@ -80,8 +77,10 @@ export class LocalShareGroups implements ShareGroups {
   }
 
   #begin({ groupId, places, stateEpoch }: StatesToBegin): void {
+    // The other topics stay pending, and a later heartbeat retries them.
+    const topicIds = new Set(places.slice(0, pendingStatesMax(groupId)).map(({ topicId }) => topicId));
     const requested = places
-      .slice(0, Math.ceil(BEGIN_ID_LENGTH_MAX / groupId.length))
+      .filter(({ topicId }) => topicIds.has(topicId))
       .map(({ partition, startOffset, topicId }) => ({
         groupId,
         topicId,
@@ -89,7 +88,7 @@ export class LocalShareGroups implements ShareGroups {
         asked: { stateEpoch, startOffset, keepsBegun: true },
       }));
     this.#changes.request(groupId, 'initialize', requested, (responses) => {
-      const found = new Map(succeeded(requested, responses));
+      const found = this.#changes.surviving(groupId, succeeded(requested, responses));
       // The retry would take the rest of a partly initialized topic for added partitions, and start them at offset 0.
       for (const [at, { topicId }] of requested.entries())
         if (responses[at]!.errorCode !== ErrorCode.NONE) found.delete(topicId);
@@ -197,7 +196,7 @@ export class LocalShareGroups implements ShareGroups {
       const responseOf = new Map(
         topicPartitions.map((sharePartition, at) => [keyOf(sharePartition), responses[at]!]),
       );
-      const found = succeeded(topicPartitions, responses);
+      const found = this.#changes.surviving(groupId, succeeded(topicPartitions, responses));
       if (found.size > 0) this.#change(groupId, (shard) => begun(shard, groupId, found));
       let next = 0;
       const topics = answer.topics.map((topic) => ({

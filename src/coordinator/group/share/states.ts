@@ -1,6 +1,6 @@
 /** Sends state requests for several share partitions at once. */
 import { ErrorCode } from '../../../../protocol';
-import { inOrder } from '../../../base/in-order';
+import { inOrder, PENDING_MAX } from '../../../base/in-order';
 import type {
   SharePartitionId,
   ShareStates,
@@ -14,7 +14,12 @@ export interface RequestedState<Call extends StateCall> extends SharePartitionId
   readonly asked: StateCalls[Call]['asked'];
 }
 
-/** One result per partition, in order. */
+/** Each state's key has the group id. This limits the total length of the ids in pending requests. */
+const ID_LENGTH_MAX = 8_000_000;
+
+export const pendingStatesMax = (groupId: string): number => Math.ceil(ID_LENGTH_MAX / groupId.length);
+
+/** One result per partition, in order. All belong to one group. */
 export function requestAll<Call extends StateCall>(
   states: ShareStates,
   call: Call,
@@ -26,11 +31,13 @@ export function requestAll<Call extends StateCall>(
     ({ asked, groupId, partition, topicId }, onResponse: (response: StateResult<Call>) => void) =>
       states.request(call, { groupId, topicId, partition }, asked, onResponse),
     done,
+    Math.min(PENDING_MAX, pendingStatesMax(topicPartitions[0]?.groupId ?? '')),
   );
 }
 
 interface StateChange {
   readonly call: 'delete' | 'initialize';
+  readonly topicPartitions: readonly SharePartitionId[];
   /** null once it has been called. */
   start: (() => void) | null;
 }
@@ -64,10 +71,19 @@ export class StateChanges {
     };
     const change: StateChange = {
       call,
+      topicPartitions,
       start: () => requestAll(this.#states, call, topicPartitions, finish),
     };
     this.#queues.set(groupId, queue.add(change));
     startDue(queue);
+  }
+
+  /** Leaves out the topics whose states a waiting deletion will remove. */
+  surviving(groupId: string, initialized: Assignment): Map<string, readonly number[]> {
+    const left = new Map(initialized);
+    for (const { call, topicPartitions } of this.#queues.get(groupId) ?? [])
+      if (call === 'delete') for (const { topicId } of topicPartitions) left.delete(topicId);
+    return left;
   }
 }
 

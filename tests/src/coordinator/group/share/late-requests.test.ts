@@ -90,6 +90,33 @@ test('a partition whose first initialization failed is not taken for one that wa
   expect(group.topics.initialized.get(topicIdOf('t'))?.partitions).toEqual([0, 1]);
 });
 
+test('the partitions that do not fit into one round of requests are not taken for added ones', () => {
+  const groupId = 'g'.repeat(32_000);
+  world.topic('t', 251);
+  for (const memberId of ['a', 'b']) {
+    world.beat({ groupId, memberId, memberEpoch: 0, subscribedTopicNames: ['t'] }, ignore);
+    world.partitions.pass(2_000);
+  }
+  const last = { ...sharePartition, groupId, partition: 250 };
+  const result = world.request((done) => states.request('read', last, { leaderEpoch: 1 }, done));
+  expect(result).toMatchObject({ errorCode: ErrorCode.NONE, found: { startOffset: -1 } });
+});
+
+test('an initialization from before a deletion does not stand in for the one after it', () => {
+  delayedCall = 'initialize';
+  beat('a', 0);
+  const deliverFirst = deliver;
+  beat('a', -1);
+  world.coordinator.deleteGroups(['g'], ignore);
+  world.settle();
+  beat('b', 0);
+  delayedCall = 'initialize';
+  deliverFirst();
+  giveUp();
+  beat('b', 0);
+  expect(read()).toMatchObject({ errorCode: ErrorCode.NONE, found: { startOffset: -1 } });
+});
+
 test('an altered offset is kept if the group coordinator could not record its initialization', () => {
   const responses: unknown[] = [];
   delayedCall = 'initialize';
