@@ -12,6 +12,7 @@ import type { GroupTable } from '../group';
 import { GroupError } from '../modern/group-error';
 import { membersWith } from '../modern/members';
 import { logRebalance, TOPICS_CHANGED } from '../modern/rebalance';
+import { isReconciled } from '../modern/reconciling-group';
 import { isTargetDue } from '../modern/target';
 import { hashOfTopics, isHashCurrent, sameNames, topicIdsOf } from '../modern/topics';
 import type { ConsumerGroup } from './group';
@@ -56,8 +57,10 @@ export function advance(
   const members = isKnown ? group.members : membersWith(group, changed);
   let epoch = group.epoch;
   let { checkedImage } = group;
-  // An old image would take partitions away from the members.
-  const isChecked = isHashCurrent(checkedImage, image) || context.lag?.isBehind === true;
+  // An old image would take partitions away from the members. If it has to decide an assignment, its hash is
+  // stored, so that a newer image starts another rebalance.
+  const isChecked =
+    isHashCurrent(checkedImage, image) || (context.lag?.isBehind === true && isReconciled(changed, epoch));
   const mustAssign =
     haveNamesChanged ||
     pattern.isKnown ||

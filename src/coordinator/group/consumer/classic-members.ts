@@ -215,7 +215,11 @@ function sync(table: GroupTable, request: SyncGroup, respond: (synced: SyncedGro
     limitJoin(table, group, member);
     return refuse(ErrorCode.REBALANCE_IN_PROGRESS);
   }
-  const assignment = writtenAssignment(partitionsOf(member.assigned), context.image(), protocol!.metadata);
+  const image = context.image();
+  // The assignment would lack these topics until the next rebalance. SyncGroup has no COORDINATOR_LOAD_IN_PROGRESS.
+  if (context.lag?.isBehind && [...member.assigned.keys()].some((topicId) => !image.topicsById.has(topicId)))
+    return refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  const assignment = writtenAssignment(partitionsOf(member.assigned), image, protocol!.metadata);
   return {
     records: [],
     settled: (errorCode) =>

@@ -115,9 +115,10 @@ function stay(
   let isNewEpoch =
     !sameNames(before.subscribedTopicNames, profile.subscribedTopicNames) ||
     (group.assignmentEpoch >= epoch && isAnyUnassigned(group));
-  // An old image would take partitions away from the members.
-  const isBehind = context.lag?.isBehind === true;
-  if (isNewEpoch || !(isBehind || isHashCurrent(group.checkedImage, image))) {
+  // An old image would take partitions away from the members. If it has to decide an assignment, its hash is
+  // stored, so that a newer image starts another rebalance.
+  const ignoresImage = context.lag?.isBehind === true && profile.memberEpoch === epoch;
+  if (isNewEpoch || !(ignoresImage || isHashCurrent(group.checkedImage, image))) {
     const hash = hashOfTopics(names, image);
     isNewEpoch ||= hash !== group.topicsHash;
     if (isNewEpoch) {
@@ -159,7 +160,7 @@ function stay(
           `Group ${groupId}: member ${memberId} has joined.`,
         );
       timeouts.renewSession(table, kept, member);
-      if (!isBehind) kept.checkedImage = image;
+      if (!ignoresImage) kept.checkedImage = image;
       if (toBegin !== null) kept.waitForStates(nowMs);
     },
   };

@@ -29,6 +29,7 @@ export class ConsumerWorld {
   readonly partitions: PartitionWorld;
   coordinator!: LocalGroupCoordinator;
   image: ClusterImage = emptyImage('c');
+  readonly lag = { isBehind: false, hasMissedGroupSettings: false, hasMissedDeletionOf: () => false };
   #overrides: Readonly<Record<string, string>>;
   readonly #feed: RecordFeed;
 
@@ -53,6 +54,7 @@ export class ConsumerWorld {
       config,
       logger,
       image,
+      lag: this.lag,
       deadlines,
       shareStates,
     });
