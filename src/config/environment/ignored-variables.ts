@@ -21,9 +21,15 @@ export function ignoredVariables(
     return false;
   });
   const used = new Set([...image.variableOf.values(), ...image.unknown]);
-  const empty = [...variables]
-    .filter(([name, value]) => value.trim() === '' && !used.has(name) && realSettingOf(name) !== null)
-    .map(([name]) => name);
+  const empty: string[] = [];
+  for (const [variable, value] of variables) {
+    const setting = used.has(variable) ? null : realSettingOf(variable);
+    if (setting === null) continue;
+    const other = image.variableOf.get(setting);
+    if (value.trim() === '') empty.push(variable);
+    else if (other !== undefined && value.trim() !== image.settings.get(setting)?.trim())
+      warnings.push(`${variable} is ignored, because ${other} gives the same setting another value`);
+  }
   if (empty.length > 0) warnings.push(`Ignoring variables that are empty: ${empty.join(', ')}`);
   return { unknown, warnings };
 }
