@@ -99,7 +99,10 @@ const FAILURES: readonly EventKind[] = [
 function constantPartOf(kind: EventKind, message: string): string {
   // A client that tries again comes from another port.
   if (kind === 'connection-closed') return message.replace(/:\d+: /, ': ');
-  return kind === 'records-deleted' || kind === 'retention' ? message.split(':', 1)[0]! : message;
+  const heading = message.split(':', 1)[0]!;
+  // Each leader reports its own partitions, and a merged event keeps only the last message.
+  if (kind === 'retention') return [heading, ...(message.match(/of partition \d+/g) ?? [])].join();
+  return kind === 'records-deleted' ? heading : message;
 }
 
 interface Entry {

@@ -21,8 +21,8 @@ async function applyRetention(): Promise<void> {
   await elapse(broker.world, 100, 5);
 }
 
-async function deleteUpTo(offset: number): Promise<void> {
-  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset }] }];
+async function deleteUpTo(offset: number, partitionIndex = 0): Promise<void> {
+  const topics = [{ name: 't', partitions: [{ partitionIndex, offset }] }];
   await broker.request(DeleteRecordsRequest, DeleteRecordsResponse, 2, { topics, timeoutMs: 1_000 });
   await elapse(broker.world, 10, 5);
 }
@@ -88,5 +88,19 @@ test('a deletion warns once of each group that it passes', async () => {
   for (const offset of [3, 5, 8]) await deleteUpTo(offset);
   expect(broker.lines).toEqual([
     expect.stringContaining('that group slow had not committed: offsets 3 to 4 of partition 0.'),
+  ]);
+});
+
+test('the events of a passed group name each partition, also if their deletions are separate', async () => {
+  await createTopic(broker, 't', { partitions: 2 });
+  for (const partition of [0, 1]) await produce(10, nowMs(), partition);
+  await commitOffsets(broker, 'slow', 't', { 0: 3, 1: 2 });
+  await deleteUpTo(5, 0);
+  await deleteUpTo(5, 1);
+  await commitOffsets(broker, 'slow', 't', { 1: 6 });
+  await deleteUpTo(8, 1);
+  expect(eventsOf('retention')).toEqual([
+    expect.stringMatching(/^2: .* offsets 6 to 7 of partition 1\./),
+    expect.stringMatching(/^1: .* offsets 3 to 4 of partition 0\./),
   ]);
 });
