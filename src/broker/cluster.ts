@@ -186,14 +186,11 @@ export class BrokerCluster {
       const { clusterId } = joined;
       logger.warn(`cluster.id=${configured} is ignored: the data directory belongs to cluster ${clusterId}`);
     }
+    // A default is no sign that other nodes exist.
+    const key = 'offsets.topic.replication.factor';
+    const offsetsReplicas = config.shippedKeys.has(key) ? 1 : config.int(key);
     const delayMs =
-      joined === null
-        ? foundingDelayMs(
-            cluster,
-            config.listeners.length > 0,
-            config.int('offsets.topic.replication.factor'),
-          )
-        : 0;
+      joined === null ? foundingDelayMs(cluster, config.listeners.length > 0, offsetsReplicas) : 0;
     if (delayMs > 0) this.#delayFounding(delayMs);
     const { initialVoterIds } = cluster;
     if (initialVoterIds === undefined && config.value('initial.controllers'))

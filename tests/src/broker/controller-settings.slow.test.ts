@@ -32,7 +32,12 @@ const start = (controller: Settings, brokers: Settings = {}): Promise<MovingClus
     },
     configOf: (nodeId) =>
       nodeId === 1
-        ? { 'process.roles': 'controller', listeners: 'CONTROLLER://:9093', ...controller }
+        ? {
+            'process.roles': 'controller',
+            listeners: 'CONTROLLER://:9093',
+            'default.replication.factor': '1',
+            ...controller,
+          }
         : { 'process.roles': 'broker', ...brokers },
   });
 
