@@ -5,6 +5,7 @@ import type { Random } from '../../host/host';
 import type { IdFloors } from '../../host/id-floors';
 import type { MutationOrigin, MutationResult } from '../../quotas/client-quotas';
 import type { DeletedEpochs } from '../deleted-epochs';
+import type { DeletedTopics } from '../deleted-topics';
 import type { ClusterImage } from '../image';
 import type { MetadataRecord } from '../records';
 import type { TopicImage } from '../types';
@@ -17,12 +18,15 @@ export interface ControllerState {
   /** Collision key (topic-names.ts) -> names of existing topics that have it. */
   readonly namesByCollisionKey: ReadonlyMap<string, ReadonlySet<string>>;
   readonly deletedEpochs: Pick<DeletedEpochs, 'entries' | 'of'>;
+  readonly deletedTopics: Pick<DeletedTopics, 'has'>;
 }
 
 export interface ControllerContext {
   readonly config: BrokerConfig;
   readonly random: Random;
   readonly idFloors?: IdFloors | undefined;
+  /** A new topic may have the id of a deleted one: see `Host.keptTopicId`. */
+  readonly reusesTopicIds?: boolean;
   /** The voters of the metadata log, unless the image names others. */
   readonly configuredVoterIds: readonly number[];
   isAlive(nodeId: number): boolean;

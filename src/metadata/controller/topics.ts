@@ -43,7 +43,7 @@ type PlacingContext = Pick<ControllerContext, 'config' | 'isUnfit' | 'random' | 
 export function createTopics(
   state: ControllerState,
   request: CreateTopics,
-  context: PlacingContext & Pick<ControllerContext, 'charge' | 'idFloors'>,
+  context: PlacingContext & Pick<ControllerContext, 'charge' | 'idFloors' | 'reusesTopicIds'>,
 ): ControllerOutcome<CreateTopicsResponse> {
   const records: MetadataRecord[] = [];
   const notices: string[] = [];
@@ -66,6 +66,12 @@ export function createTopics(
     const existing = state.image.topicsByName.get(topic.name);
     if (existing !== undefined && (request.isAutomatic || existing.id === topic.topicId)) {
       results.push(created(topic.name, existing.id, existing.partitions));
+      continue;
+    }
+    // A broker repeats a creation whose response was lost, and the topic may have been deleted in between.
+    if (topic.topicId !== undefined && state.deletedTopics.has(topic.topicId) && !context.reusesTopicIds) {
+      const message = 'The topic was deleted before its creation was confirmed.';
+      results.push(failed(topic, refused(ErrorCode.REQUEST_TIMED_OUT, message)));
       continue;
     }
     const planned = isTooMuch

@@ -177,6 +177,7 @@ export class BrokerMetadata implements Metadata {
       config,
       random,
       idFloors,
+      reusesTopicIds: host.keptTopicId !== undefined,
       charge,
       highestEpoch,
       configuredVoterIds,

@@ -90,6 +90,19 @@ describe('create topics', () => {
     );
   });
 
+  test('a creation that is sent again does not bring its topic back after a deletion', () => {
+    const machine = metadataMachine({ brokers: [1], topics: { old: 1 } });
+    const topicId = machine.image.topicsByName.get('old')!.id;
+    const repeated = topic('old', { topicId });
+    expect(create({ machine }, [repeated])).toBe('--\n"old" NONE id=old0 partitions=1 replicas=1');
+    applyRecords(machine, [{ kind: 'remove-topic', topicId }]);
+    for (const isAutomatic of [false, true]) {
+      expect(create({ machine }, [repeated], { isAutomatic })).toBe(
+        '--\n"old" REQUEST_TIMED_OUT id=- partitions=-1 replicas=-1',
+      );
+    }
+  });
+
   // librdkafka's test 0081 fails on brokers where one invalid topic prevents the others.
   test('each topic succeeds or fails separately', () => {
     const machine = metadataMachine({ brokers: [1], topics: { old: 1 } });
