@@ -5,16 +5,18 @@ import { LONG_TIMEOUT_MS, nodeAt, type Plan, type RivalGroup, votersOf } from '.
 
 type Has = (feature: Feature) => boolean;
 
-export function withContention(base: Plan, random: SeededRandom): Plan {
+export function withContention(base: Plan, isFocused: boolean, random: SeededRandom): Plan {
   const has: Has = (feature) => base.features!.includes(feature);
   let plan = withRivals(base, has, random);
   if (has('dedicatedControllers')) plan = withControllers(plan, random.pick([1, 1, 1, 3]));
   if (has('belowMinInSync')) plan = withoutSpareReplicas(plan, base.nodes.length);
+  // A topic soon has all its partitions, and from then on a broker with old metadata knows them too.
+  const growingCount = has('topicChanges') ? (isFocused ? 4 : 1) : 0;
   return {
     ...plan,
     ...(has('longTimeouts') && { answerMs: LONG_TIMEOUT_MS }),
     changingTopics: [
-      ...(has('topicChanges') ? [{ name: 'growing', isDeleted: false }] : []),
+      ...Array.from({ length: growingCount }, (_, at) => ({ name: `growing-${at + 1}`, isDeleted: false })),
       ...(has('recreatedTopics') ? [{ name: 'recreated', isDeleted: true }] : []),
     ],
   };

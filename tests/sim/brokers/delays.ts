@@ -97,7 +97,12 @@ export async function slowLogs(scene: Scene, nodes: Nodes): Promise<void> {
 export async function laggingMetadata(scene: Scene, nodes: Nodes): Promise<void> {
   const { random } = scene.world;
   await during(scene, random.exponential(200));
-  const node = random.pick(nodes.filter(({ isBroker }) => isBroker));
+  const followers = nodes.filter(
+    ({ broker, isBroker }) =>
+      isBroker && broker?.services.partitions.get(METADATA_TOPIC_ID, 0)?.isLeader !== true,
+  );
+  if (followers.length === 0) return;
+  const node = random.pick(followers);
   node.note(() => 'gets no metadata');
   const end = holdRaftMessages(
     scene,
@@ -221,12 +226,17 @@ function holdRequests(scene: Scene, isChosen: (name: string) => boolean): () => 
   };
 }
 
-/** Leaderships move: one at a time, or all to one broker, as after its return. */
+export const metadataOffsetOf = ({ broker }: SimulatedNode): number =>
+  broker?.services.metadata.image.endOffset ?? 0;
+
+/** Leaderships move: one at a time, or all to one broker, as after its return. A broker with old metadata gets more of them. */
 export async function leaderChanges(scene: Scene, nodes: Nodes): Promise<void> {
   const { random } = scene.world;
   await during(scene, random.exponential(120));
   if (scene.phase !== 'storm') return;
-  const { nodeId } = random.pick(nodes);
+  const newestOffset = Math.max(...nodes.map(metadataOffsetOf));
+  const behind = nodes.filter((node) => node.broker !== null && metadataOffsetOf(node) < newestOffset);
+  const { nodeId } = random.pick(behind.length > 0 && random.chance(0.3) ? behind : nodes);
   const share = random.pick([0.2, 1]);
   for (const { broker, machine } of nodes) {
     if (machine.disk.lifetime.frozenUntilMs > scene.nowMs || broker?.nodeId === nodeId) continue;

@@ -52,6 +52,7 @@ export const CONTENTION_FEATURES = [
   'leaderChanges',
   'slowLogs',
   'slowMessages',
+  'parallelWrites',
 ] as const;
 
 export const FEATURES = [...BASIC_FEATURES, ...CONTENTION_FEATURES] as const;

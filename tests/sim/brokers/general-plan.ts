@@ -6,6 +6,7 @@ import { withShortage } from '../shortage/host';
 import { actedOn } from './conditions';
 import { withContention } from './contention-plan';
 import { BASIC_FEATURES, CONTENTION_FEATURES, FEATURE_OF_FAULT, type Feature } from './features';
+import { chanceIn, drawFocus } from './focus';
 import { drawPlan, FAULTS, type FaultKind, type Plan } from './plan';
 import { drawSharePlan } from './share-plan';
 
@@ -42,19 +43,35 @@ const RARE: readonly Feature[] = [
 const DELETE_RETENTIONS = ['0', '300', '86400000'];
 const MIB = String(1 << 20);
 
-export function drawGeneralPlan(seed: number, omitted: readonly Feature[] = []): Plan {
-  const draw = (all: readonly Feature[], random: SeededRandom): Feature[] =>
-    all.filter(
-      (feature) => random.chance(RARE.includes(feature) ? RARE_CHANCE : CHANCE) && !omitted.includes(feature),
-    );
-  const [random, other] = [new SeededRandom(seed), new SeededRandom(seed).split()];
-  const features = [...draw(BASIC_FEATURES, random), ...draw(CONTENTION_FEATURES, other)];
-  return withContention(drawBasicPlan(seed, features, random), other);
+export function drawGeneralPlan(seed: number): Plan {
+  // A stream of its own, so that the choice is independent of the features.
+  const focus = drawFocus(new SeededRandom(seed).split().split());
+  if (focus === null) return drawMixedPlan(seed);
+  return drawPlanWith(seed, (feature) => chanceIn(focus, feature), true);
 }
 
-function drawBasicPlan(seed: number, features: readonly Feature[], random: SeededRandom): Plan {
+/** The plan of a seed without a focus. */
+export function drawMixedPlan(seed: number, omitted: readonly Feature[] = []): Plan {
+  const chanceOf = (feature: Feature): number => (RARE.includes(feature) ? RARE_CHANCE : CHANCE);
+  return drawPlanWith(seed, (feature) => (omitted.includes(feature) ? 0 : chanceOf(feature)), false);
+}
+
+function drawPlanWith(seed: number, chanceOf: (feature: Feature) => number, isFocused: boolean): Plan {
+  const draw = (all: readonly Feature[], random: SeededRandom): Feature[] =>
+    all.filter((feature) => random.chance(chanceOf(feature)));
+  const [random, other] = [new SeededRandom(seed), new SeededRandom(seed).split()];
+  const features = [...draw(BASIC_FEATURES, random), ...draw(CONTENTION_FEATURES, other)];
+  return withContention(drawBasicPlan(seed, features, isFocused, random), isFocused, other);
+}
+
+function drawBasicPlan(
+  seed: number,
+  features: readonly Feature[],
+  isFocused: boolean,
+  random: SeededRandom,
+): Plan {
   const has: Has = (feature) => features.includes(feature);
-  const nodeCount = random.pick([1, 2, 3, 3, 3, 4, 4, 5]);
+  const nodeCount = isFocused ? 3 : random.pick([1, 2, 3, 3, 3, 4, 4, 5]);
   const base = drawPlan(seed, random, nodeCount);
   const shares = drawSharePlan(seed);
   // A partition that is on all nodes cannot move.
@@ -78,10 +95,10 @@ function drawBasicPlan(seed: number, features: readonly Feature[], random: Seede
     stormMs,
     restMs: random.pick([20, 40, 80]),
     faultEveryMs: Object.fromEntries(FAULTS.map((kind) => [kind, every(kind)])) as Plan['faultEveryMs'],
-    // Few partitions, so that the features meet in them.
+    // Few partitions, so that the features meet in them. With a focus, a transaction can write to every broker at once.
     topics: base.topics.slice(0, random.pick([1, 1, 2])).map((topic) => ({
       ...topic,
-      partitions: random.pick([1, 1, 2]),
+      partitions: isFocused ? 3 : random.pick([1, 1, 2]),
       replicas: random.pick(factors),
       configs: {
         ...topic.configs,

@@ -4,6 +4,7 @@ import {
   TRANSACTION_STATE_TOPIC_NAME,
 } from '../../../src/metadata/internal-topics';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
+import { metadataOffsetOf } from './delays';
 import type { SimulatedNode } from './node';
 import type { Scene } from './scene';
 
@@ -24,8 +25,7 @@ export class Observer {
 
   look(nodes: readonly SimulatedNode[]): void {
     const { coverage } = this.#scene;
-    const offsetOf = ({ broker }: SimulatedNode): number => broker?.services.metadata.image.endOffset ?? 0;
-    const newestOffset = Math.max(...nodes.map(offsetOf));
+    const newestOffset = Math.max(...nodes.map(metadataOffsetOf));
     for (const node of nodes) {
       const { broker, isBroker, plan } = node;
       if (!isBroker) coverage.acted('dedicatedControllers', null);
@@ -41,7 +41,7 @@ export class Observer {
         }
         if (isReady && replica.inSyncReplicas.length < Math.min(config.minInsyncReplicas, replicas.length))
           coverage.acted('belowMinInSync', name);
-        if (isReady && !seen.isReady && offsetOf(node) < newestOffset) {
+        if (isReady && !seen.isReady && metadataOffsetOf(node) < newestOffset) {
           if (replica.topicName === TRANSACTION_STATE_TOPIC_NAME)
             coverage.occurred('a broker with old metadata coordinates transactions');
           else if (!name.startsWith('_')) coverage.occurred('a broker with old metadata leads');

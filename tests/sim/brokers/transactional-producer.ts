@@ -182,9 +182,26 @@ export class TransactionalProducer extends Producer {
 
   /** Sends a batch to some partition until it is acknowledged. @throws OverError */
   async writeSomewhere(): Promise<void> {
+    await this.writeTo(await this.#nextTarget());
+  }
+
+  /** Like real clients, sends batches to up to `count` partitions without waiting in between. @throws OverError */
+  async writeInParallel(count: number): Promise<void> {
+    const targets = new Map<Target['ledger'], Target>();
+    for (let left = count; left > 0; left--) {
+      const target = await this.#nextTarget();
+      targets.set(target.ledger, target);
+    }
+    const results = await Promise.allSettled([...targets.values()].map((target) => this.writeTo(target)));
+    const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
+    // The end of the transaction must not hide a violation.
+    if (errors.length > 0) throw errors.find((error) => !(error instanceof OverError)) ?? errors[0];
+  }
+
+  async #nextTarget(): Promise<Target> {
     const target = await this.target(true, !this.#isNewer);
     if (target === null) throw new OverError('the run is over');
-    await this.writeTo(target);
+    return target;
   }
 
   /** @throws OverError */

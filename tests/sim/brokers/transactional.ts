@@ -19,7 +19,11 @@ export class TransactionalWriter extends TransactionalProducer {
   #position = 0;
   #written: ReadonlySet<string> = new Set();
   #isFenced = false;
-  /** Like real clients, one that never pauses looks up leaders and coordinators only after an error or after a while. */
+  /**
+   * Like real clients, it may look up leaders and coordinators only after an error or after a while. Otherwise look-ups would
+   * slow one that never pauses, and each broker with old metadata would make it give up a new topic.
+   */
+  readonly #isCaching = this.scene.has('noPauses') || this.scene.has('laggingMetadata');
   readonly #views = new Map<string, TopicView>();
   readonly #coordinators = new Map<string, number>();
 
@@ -45,15 +49,14 @@ export class TransactionalWriter extends TransactionalProducer {
 
   override async view(topicName: string, nodeId?: number): Promise<TopicView | null> {
     const view = this.#views.get(topicName) ?? (await super.view(topicName, nodeId));
-    if (view !== null && this.scene.has('noPauses') && this.random.chance(0.95))
-      this.#views.set(topicName, view);
+    if (view !== null && this.#isCaching && this.random.chance(0.95)) this.#views.set(topicName, view);
     else this.#views.delete(topicName);
     return view;
   }
 
   override async coordinatorOf(key: string, keyType?: 0 | 1): Promise<number> {
     const nodeId = this.#coordinators.get(key) ?? (await super.coordinatorOf(key, keyType));
-    if (this.scene.has('noPauses')) this.#coordinators.set(key, nodeId);
+    if (this.#isCaching) this.#coordinators.set(key, nodeId);
     return nodeId;
   }
 
@@ -102,7 +105,10 @@ export class TransactionalWriter extends TransactionalProducer {
       acted('longTransactions');
     };
     for (let count = random.between(1, isHurried ? 2 : 3); count > 0; count--) {
-      await this.writeSomewhere();
+      if (scene.has('parallelWrites') && random.chance(0.8)) {
+        await this.writeInParallel(random.between(2, 4));
+        acted('parallelWrites');
+      } else await this.writeSomewhere();
       await maybeLinger();
     }
     if (draws('transactionalOffsets', isHurried ? 0.2 : 0.7, 0.3)) {

@@ -1,5 +1,5 @@
 import { FEATURES } from '../brokers/features';
-import { drawGeneralPlan } from '../brokers/general-plan';
+import { drawMixedPlan } from '../brokers/general-plan';
 import type { Episode, Plan } from '../brokers/plan';
 import { runBrokers } from '../brokers/run';
 import { backUpAndRestore } from './history';
@@ -12,8 +12,8 @@ test('a restored log that starts after offset 0 gets a new replica', async () =>
       if (topicName === 'events' && log.firstIndex === 1) firstOffsets.push(log.segments[0]!.baseOffset);
     nodes[0]!.wipe();
   };
-  let base = drawGeneralPlan(1, FEATURES);
-  while (base.nodes.length !== 3) base = drawGeneralPlan(base.seed + 1, FEATURES);
+  let base = drawMixedPlan(1, FEATURES);
+  while (base.nodes.length !== 3) base = drawMixedPlan(base.seed + 1, FEATURES);
   const plan: Plan = {
     ...base,
     features: ['deleteRecords'],

@@ -1,7 +1,7 @@
 /** The preset `copies`: storms, backups, restores, exports, imports and mirrors in random order. */
 import { audit } from '../brokers/audit';
 import { CONTENTION_FEATURES, type Feature } from '../brokers/features';
-import { drawGeneralPlan } from '../brokers/general-plan';
+import { drawMixedPlan } from '../brokers/general-plan';
 import { SimulatedNode } from '../brokers/node';
 import { type Episode, type NodePlan, type Plan, votersOf, withStormOf } from '../brokers/plan';
 import { clusterBackup, directoryBackup, kafkaExport } from './copies';
@@ -15,7 +15,7 @@ const STEP_COUNT = 10;
 const OMITTED: readonly Feature[] = ['moves', 'rebuilds', ...CONTENTION_FEATURES];
 
 export function drawCopiesPlan(seed: number): Plan {
-  const plan = withStormOf(STORM_MS, drawGeneralPlan(seed, OMITTED));
+  const plan = withStormOf(STORM_MS, drawMixedPlan(seed, OMITTED));
   const { 'controller.quorum.voters': _, ...brokerSettings } = plan.brokerSettings;
   return {
     ...plan,
