@@ -61,7 +61,7 @@ export interface AppendContext extends ReplicaContext {
   readonly producerMemory?: ProducerMemory | undefined;
   /** Needed if a topic has schema validation. */
   readonly schemaChecker?: SchemaChecker | undefined;
-  /** A client has appended a batch whose newest timestamp is already past the topic's retention. */
+  /** A client has sent a batch whose newest timestamp is already past the topic's retention. */
   readonly onExpiredBatch?:
     | ((side: AppendSide, timestamp: number, clientId: string | null) => void)
     | undefined;
@@ -149,19 +149,15 @@ export class Appends {
     } else {
       const { records, apiVersion } = request;
       const { validatedHereSizeBytesMax } = this.#context.host.codecs;
-      const usual = this.#validationFor(this.#side.config);
+      const { config } = this.#side;
+      const usual = this.#validationFor(config);
       const validation = request.allowsGaps ? { ...usual, allowsGaps: true } : usual;
       if (request.validated === 'needs-thread') return this.#appendLarge(request, validation, listener);
-      const result = validateSmallBatch(
-        records,
-        validation,
-        this.#nowMs(),
-        apiVersion,
-        validatedHereSizeBytesMax,
-      );
+      const nowMs = this.#nowMs();
+      const result = validateSmallBatch(records, validation, nowMs, apiVersion, validatedHereSizeBytesMax);
       if (result === null) return this.#appendLarge(request, validation, listener);
       if (validation.reportsContents) return this.#checkSchemas(request, result, listener);
-      this.#appendValidated(request, result, listener);
+      this.#appendValidated(request, result, config, nowMs, listener);
     }
     listener.ordered();
   }
@@ -191,14 +187,29 @@ export class Appends {
   /** The leader may have changed meanwhile. */
   #appendAfterWait(request: AppendRequest, result: BatchResult, listener: AppendListener): void {
     const refusal = this.#refusal(request.acks);
+    const nowMs = this.#nowMs();
     if (refusal === ErrorCode.NONE)
-      this.#appendValidated(request, withAppendTime(result, this.#nowMs()), listener);
+      this.#appendValidated(request, withAppendTime(result, nowMs), this.#side.config, nowMs, listener);
     else this.#refuse(refusal, null, listener);
     listener.ordered();
   }
 
-  #appendValidated(request: AppendRequest, result: BatchResult, listener: OutcomeListener): void {
+  #appendValidated(
+    request: AppendRequest,
+    result: BatchResult,
+    { cleanupPolicies, retentionMs }: TopicConfig,
+    nowMs: number,
+    listener: OutcomeListener,
+  ): void {
     if (result.errorCode === 0) {
+      const { maxTimestamp } = result;
+      if (
+        maxTimestamp >= 0 &&
+        retentionMs >= 0 &&
+        nowMs - maxTimestamp > retentionMs &&
+        cleanupPolicies.delete
+      )
+        this.#context.onExpiredBatch?.(this.#side, maxTimestamp, request.client?.header.clientId ?? null);
       this.#appendValid(request, result.batch, result, result.logAppendTimeMs, listener);
       return;
     }
@@ -267,12 +278,6 @@ export class Appends {
     this.#context.driver.proposed(batch.length);
     traffic.messagesIn += header.recordCount;
     traffic.bytesIn += batch.length;
-    if (isExpired(header.maxTimestamp, this.#side.config, this.#nowMs()))
-      this.#context.onExpiredBatch?.(
-        this.#side,
-        header.maxTimestamp,
-        request.client?.header.clientId ?? null,
-      );
     if (isConverted) traffic.messagesConverted += nextOffset - baseOffset;
     if (batch === request.records || batch.buffer === request.records.buffer) {
       request.lease.retain();
@@ -468,12 +473,6 @@ export class Appends {
 function detached(batch: Buffer): Buffer {
   return batch.length * SHARED_PART_MIN < batch.buffer.byteLength ? Buffer.from(batch) : batch;
 }
-
-const isExpired = (
-  timestamp: number,
-  { cleanupPolicies, retentionMs }: TopicConfig,
-  nowMs: number,
-): boolean => timestamp >= 0 && retentionMs >= 0 && nowMs - timestamp > retentionMs && cleanupPolicies.delete;
 
 /** Even acks=1 waits for the commit: a record that only the leader has is lost in the next election. */
 function awaitingOf(acks: -1 | 0 | 1): Awaiting {
