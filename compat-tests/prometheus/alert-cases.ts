@@ -54,7 +54,7 @@ const CASES: readonly Case[] = [
     'BrokerMissing',
     { ...OF_THREE, 'up instance=2': DROPPED, 'up instance=3': DROPPED, [FENCED]: '0x99', [ACTIVE]: '3x99' },
   ],
-  // A restart is no fault.
+  // A restart does not count as a fault.
   ['BrokerMissing', { ...OF_THREE, [FENCED]: '0x26 1x2 0x69', [ACTIVE]: '3x26 2x2 3x69' }, [0, 0, 0]],
   ['ClusterMissing', { up: DROPPED, pyralog_build_info: DROPPED }],
   // A new pod is a new target.

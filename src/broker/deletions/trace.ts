@@ -77,7 +77,7 @@ export class DeletionTrace {
       deletions.newestTimestamp = Math.max(deletions.newestTimestamp, maxTimestamp);
       deletions.isExact &&= nextOffset <= endOffset;
     }
-    // Many consumers stop at the offset of a transaction's marker, which is no record.
+    // Many consumers stop at the offset of a transaction's marker, which is not a record.
     const mayEndWithMarker = [...replica.describeProducers()].some((one) => one.coordinatorEpoch >= 0);
     const range: OffsetRange = [index, log.startOffset, mayEndWithMarker ? endOffset - 1 : endOffset];
     if (deletions.unreported.push(range) === 1) this.#options.host.endOfTurn(() => this.#report(deletions));
@@ -144,7 +144,7 @@ function causeOf(rule: DeletionRule, { config }: PartitionReplica): string {
   }
 }
 
-/** A client can send a timestamp that is no date. */
+/** A client can send a timestamp that is not a valid date. */
 const timeText = (timestamp: number): string => new Date(timestamp).toJSON() ?? `${timestamp}`;
 
 export function rangesText(ranges: readonly OffsetRange[]): string {

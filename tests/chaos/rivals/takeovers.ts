@@ -19,7 +19,7 @@ const TURNS: readonly (readonly Client[])[] = [
 ];
 /** Each id goes through all its clients, however few takeovers were asked for. */
 const TAKEOVERS_PER_ID_MIN = CLIENTS.length;
-/** An instance is taken over after at most so many commits. */
+/** An instance is taken over after at most this many commits. */
 const COMMITS_MAX = 5;
 const FAILED_STARTS_MAX = 200;
 
