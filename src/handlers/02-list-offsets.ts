@@ -34,10 +34,13 @@ const specialSince: Readonly<Record<number, number>> = {
 /**
  * ListOffsets: v0-11.
  *
- * Behaviour: finds offsets by record, not by batch, and supports all special timestamps. A new leader returns
- * OFFSET_NOT_AVAILABLE until its first commit. A partition that is named twice gets INVALID_REQUEST.
- * With the replica id -2, which is for debugging, a follower responds too.
- * Version 0 lists the end of the log and the first offsets of the segments, as far as they are older than the time.
+ * Behaviour: finds the offset of the exact record, even inside a batch, and supports all special timestamps.
+ * A new leader returns OFFSET_NOT_AVAILABLE until its first commit. A partition that is named twice gets
+ * INVALID_REQUEST. A follower responds only to the replica id -2, which is meant for debugging.
+ *
+ * In v0, the result is a list of offsets: the first offset of each segment that is older than the requested
+ * time, and for the latest time also the end of the log.
+ *
  * Versions: v1 one offset, with its timestamp; v2 isolation; v4 leader epoch; v5 OFFSET_NOT_AVAILABLE; v7, v8, v9, v11 new special timestamps.
  */
 export const listOffsets: Handler<ListOffsetsRequest, Response> = {

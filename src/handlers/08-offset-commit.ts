@@ -17,13 +17,17 @@ type Requested = OffsetCommitRequest['topics'][number];
 /**
  * OffsetCommit: v0-10.
  *
- * Behaviour: stores offsets for a group member, or for a consumer without membership while the group is
- * empty. Each partition succeeds or fails independently; an unknown one gets UNKNOWN_TOPIC_OR_PARTITION. The
- * response is sent once the offsets are stored, so that a later OffsetFetch on the connection returns them.
- * If its leader epoch shows that an offset is from a deleted topic of that name, a member gets
- * OFFSET_OUT_OF_RANGE; for other clients it is stored without the epoch.
- * Version 0, which Kafka stores in ZooKeeper, is a commit without membership that any broker accepts.
- * The commit time of v1 is ignored.
+ * Behaviour: stores offsets for a group member. A consumer that is not a member can commit only while the
+ * group is empty. Each partition succeeds or fails independently, and an unknown one gets
+ * UNKNOWN_TOPIC_OR_PARTITION. The response is sent once the offsets are stored, so a later OffsetFetch on the
+ * connection returns them.
+ *
+ * An offset's leader epoch may show that it belongs to a deleted topic of the same name. A member then gets
+ * OFFSET_OUT_OF_RANGE. For any other client, the offset is stored without the epoch.
+ *
+ * Any broker accepts v0, which Kafka stores in ZooKeeper, and treats it as a commit without membership. The
+ * commit time in v1 is ignored.
+ *
  * Versions: v1 members; v2-4 retention time; v6 leader epoch; v7 static members; v9 GROUP_ID_NOT_FOUND
  * (ILLEGAL_GENERATION before); v10 topic ids.
  */

@@ -41,8 +41,8 @@ interface Found {
  * FindCoordinator: v0-6.
  *
  * Behaviour: returns the leader of the partition that stores the group, the transactional id, or the state of
- * a share partition. The first request creates the internal topic and is answered when that is ready
- * (docs/reference/differences.md).
+ * a share partition. The first request creates the internal topic, and its response waits until that topic is
+ * ready.
  * Versions: v1 key types and messages; v4 several keys, each with its own result; v6 share partitions.
  */
 export const findCoordinator: Handler<FindCoordinatorRequest, Response> = {

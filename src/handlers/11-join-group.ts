@@ -10,8 +10,8 @@ type Response = InputOf<typeof JoinGroupResponse>;
 /**
  * JoinGroup: v0-9.
  *
- * Behaviour: waits for the other members, up to the rebalance timeout; later requests on the connection wait
- * too. A client that disconnects stays a member until its session times out.
+ * Behaviour: waits for the other members, for at most the rebalance timeout. Later requests on the connection
+ * wait too. A client that disconnects stays a member until its session times out.
  * Versions: v1 rebalance timeout; v4 MEMBER_ID_REQUIRED; v5 static members; v7 protocol type, and null for no
  * protocol; v9 the leader may skip the assignment (KIP-814).
  */

@@ -8,8 +8,8 @@ type Response = InputOf<typeof LeaveGroupResponse>;
 /**
  * LeaveGroup: v0-5.
  *
- * Behaviour: removes members at once; each succeeds or fails by itself. A static member is identified by its
- * instance id, whatever its member id.
+ * Behaviour: removes members at once. Each removal succeeds or fails independently. A static member is
+ * identified by its instance id, whatever its member id.
  * Versions: v3 several members, static ones too; v5 reasons.
  */
 export const leaveGroup: Handler<LeaveGroupRequest, Response> = {

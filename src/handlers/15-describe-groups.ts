@@ -15,8 +15,8 @@ type GroupResponse = Response['groups'][number];
 /**
  * DescribeGroups: v0-6.
  *
- * Behaviour: returns protocol and member metadata only for a stable group, and assignments always. A group
- * that does not exist has the state `Dead`.
+ * Behaviour: returns each member's assignment. The protocol and the members' metadata are returned only if
+ * the group is stable. A group that does not exist has the state `Dead`.
  * Versions: v3 operations; v4 static members; v6 GROUP_ID_NOT_FOUND and a message for a group that does not
  * exist.
  */

@@ -19,7 +19,7 @@ const GROUPS_PER_TURN = 2_000;
 /**
  * ListGroups: v0-5.
  *
- * Behaviour: lists the groups that this broker coordinates; clients ask all brokers.
+ * Behaviour: lists the groups that this broker coordinates. Clients send the request to every broker.
  * Versions: v4 states and a filter for them; v5 types and a filter for them.
  */
 export const listGroups: Handler<ListGroupsRequest, Response> = {

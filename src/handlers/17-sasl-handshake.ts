@@ -17,10 +17,10 @@ const MECHANISM_LENGTH_MAX = 100;
 /**
  * SaslHandshake: v0-1.
  *
- * Behaviour: selects a mechanism, for authentication or re-authentication (KIP-368), at most once a second.
- * The response to an unknown one lists the enabled mechanisms, and the connection closes. On a listener
- * without SASL each request gets ILLEGAL_SASL_STATE, so that a client with a password fails at once, with the
- * reason.
+ * Behaviour: selects a mechanism for authentication or re-authentication (KIP-368). A connection may
+ * re-authenticate at most once a second. If the mechanism is not enabled, the broker lists the enabled ones
+ * and closes the connection. A listener without SASL returns ILLEGAL_SASL_STATE, so that a client with a
+ * password fails at once and can report why.
  * Versions: after v0 tokens are sent without a request header, after v1 by SaslAuthenticate.
  */
 export const saslHandshake: Handler<SaslHandshakeRequest, Response> = {

@@ -13,7 +13,7 @@ type Requested = CreateTopicsRequest['topics'][number];
 /**
  * CreateTopics: v0-7.
  *
- * Behaviour: each topic succeeds or fails independently; a name that appears twice is INVALID_REQUEST. The
+ * Behaviour: each topic succeeds or fails independently. A name that appears twice gets INVALID_REQUEST. The
  * response is sent once the partitions have leaders, so that clients can use the topic at once.
  * Versions: v1 validateOnly, error messages; v4 counts of -1; v5 numPartitions, replicationFactor and every effective config; v6
  * THROTTLING_QUOTA_EXCEEDED (before, a client above its quota succeeds and is then throttled); v7 topic id.

@@ -19,8 +19,8 @@ interface Requested {
 /**
  * DeleteTopics: v0-6.
  *
- * Behaviour: deletes by name or, from v6 on, by id, but not by both; a topic that appears twice is
- * INVALID_REQUEST.
+ * Behaviour: deletes topics by name or, from v6 on, by id. A topic must not have both. A topic that appears
+ * twice gets INVALID_REQUEST.
  * Versions: v3 TOPIC_DELETION_DISABLED (INVALID_REQUEST before); v5 error messages and
  * THROTTLING_QUOTA_EXCEEDED; v6 ids.
  */

@@ -17,9 +17,9 @@ type Requested = DeleteRecordsRequest['topics'][number]['partitions'][number];
 /**
  * DeleteRecords: v0-2.
  *
- * Behaviour: moves the log start offset of each partition up to the given offset (-1: the high watermark),
- * and returns the new one. Internal topics get INVALID_TOPIC_EXCEPTION, topics that are only compacted
- * POLICY_VIOLATION.
+ * Behaviour: raises the log start offset of each partition to the requested offset, and returns the new
+ * start. The offset -1 stands for the high watermark. An internal topic gets INVALID_TOPIC_EXCEPTION, and a
+ * topic that is only compacted gets POLICY_VIOLATION.
  */
 export const deleteRecords: Handler<DeleteRecordsRequest, Response> = {
   apiKey: 21,

@@ -15,8 +15,8 @@ type Response = InputOf<typeof InitProducerIdResponse>;
  * InitProducerId: v0-5.
  *
  * Behaviour: an idempotent producer gets a new id at epoch 0. A transactional id keeps its producer id and
- * gets the next epoch, which fences the previous producer. If that one has an open transaction, the broker
- * aborts it first and returns CONCURRENT_TRANSACTIONS; the client retries.
+ * gets the next epoch, which fences the previous producer. If the previous producer has an open transaction,
+ * the broker first aborts it and returns CONCURRENT_TRANSACTIONS, and the client retries.
  * Versions: v3 the producer's current id and epoch (KIP-360); v4 PRODUCER_FENCED (INVALID_PRODUCER_EPOCH
  * before).
  */

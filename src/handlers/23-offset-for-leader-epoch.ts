@@ -14,9 +14,13 @@ type Requested = OffsetForLeaderEpochRequest['topics'][number]['partitions'][num
 /**
  * OffsetForLeaderEpoch: v0-4.
  *
- * Behaviour: returns the largest epoch that is not above the requested one, and its end offset; both are -1
- * without an error if there is none. A wrong currentLeaderEpoch is fenced. Epochs begin at 1: clients that do
- * not know the epoch of their position send 0, which ends with the log.
+ * Behaviour: returns the largest epoch that is not above the requested one, and its end offset. If there is
+ * no such epoch, both are -1, without an error. A request whose current leader epoch is outdated gets
+ * FENCED_LEADER_EPOCH.
+ *
+ * Epochs begin at 1 here. Clients that do not know the epoch of their position send 0, and get the end of the
+ * log.
+ *
  * Versions: v1 the epoch in the response; v2 currentLeaderEpoch.
  */
 export const offsetForLeaderEpoch: Handler<OffsetForLeaderEpochRequest, Response> = {

@@ -21,9 +21,9 @@ type Broker = Pick<BrokerServices, 'config' | 'groups' | 'host' | 'metadata' | '
 /**
  * WriteTxnMarkers: v0-2.
  *
- * Behaviour: writes a control batch to each partition, which ends the producer's transaction there; in
- * `__consumer_offsets` it commits or discards the offsets of the transaction. Coordinators send it, and
- * administrators to end a hanging transaction.
+ * Behaviour: writes a control batch to each partition, which ends the producer's transaction there. In
+ * `__consumer_offsets`, it commits or discards the transaction's offsets. Coordinators send this request, and
+ * so do administrators who end a hanging transaction.
  * Versions: v2 whether the marker has its own epoch (KIP-890).
  */
 export const writeTxnMarkers: Handler<WriteTxnMarkersRequest, Response> = {

@@ -26,10 +26,14 @@ const resourceTypes: readonly number[] = [...Object.values(ResourceType), MIRROR
 /**
  * DescribeConfigs: v0-4.
  *
- * Behaviour: returns every effective setting of a topic, a broker, the cluster-wide broker defaults (''), a
- * broker's loggers, a group or a client metrics subscription, with source, synonyms, type and documentation.
- * An unknown topic is an error, not an empty list; groups and subscriptions need not exist. A broker answers
- * only for itself. Resources beyond `max.describe.configs.entries` settings get INVALID_REQUEST.
+ * Behaviour: returns every effective setting of a resource, with its source, synonyms, type and
+ * documentation. A resource is a topic, a broker, a broker's loggers, a group or a client metrics
+ * subscription. The broker with the empty name stands for the cluster-wide defaults. A broker describes no
+ * other broker.
+ *
+ * An unknown topic is an error, whereas a group or a subscription need not exist. Once a response has
+ * `max.describe.configs.entries` settings, further resources get INVALID_REQUEST.
+ *
  * Versions: v1 source and synonyms; v3 type and documentation.
  */
 export const describeConfigs: Handler<DescribeConfigsRequest, Response> = {

@@ -9,8 +9,8 @@ type Response = InputOf<typeof AlterConfigsResponse>;
 /**
  * AlterConfigs: v0-2.
  *
- * Behaviour: replaces all settings of each resource with the given ones; settings that are not given return
- * to their defaults. Loggers cannot be altered this way. Prefer IncrementalAlterConfigs.
+ * Behaviour: replaces all settings of each resource, so a setting that the request omits returns to its
+ * default. Loggers cannot be altered this way. Prefer IncrementalAlterConfigs.
  * Versions: v2 flexible.
  */
 export const alterConfigs: Handler<AlterConfigsRequest, Response> = {

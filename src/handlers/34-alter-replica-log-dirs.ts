@@ -13,8 +13,8 @@ type Response = InputOf<typeof AlterReplicaLogDirsResponse>;
 /**
  * AlterReplicaLogDirs: v0-2.
  *
- * Behaviour: a broker has one data directory. A move to that directory succeeds without effect, any other
- * path gets LOG_DIR_NOT_FOUND. The path must be as DescribeLogDirs shows it.
+ * Behaviour: a broker has one data directory, so a move to that directory succeeds without effect. Any other
+ * path gets LOG_DIR_NOT_FOUND. The path must be written as DescribeLogDirs shows it.
  */
 export const alterReplicaLogDirs: Handler<AlterReplicaLogDirsRequest, Response> = {
   apiKey: 34,

@@ -17,8 +17,8 @@ type TopicResponse = Response['results'][number]['topics'][number];
 /**
  * DescribeLogDirs: v0-5.
  *
- * Behaviour: returns the data directory of this broker and the sizes of the requested partitions (null: all).
- * Partitions without a replica here are left out.
+ * Behaviour: returns this broker's data directory and the sizes of the requested partitions, or of all
+ * partitions if the list is null. Partitions without a replica on this broker are left out.
  * Versions: v3 top-level error; v4 size and free space of the volume; v5 cordoned directories.
  */
 export const describeLogDirs: Handler<DescribeLogDirsRequest, Response> = {

@@ -14,9 +14,9 @@ type Response = InputOf<typeof SaslAuthenticateResponse>;
 /**
  * SaslAuthenticate: v0-2.
  *
- * Behaviour: processes one token of the exchange started by SaslHandshake. A failure is answered after
- * `connection.failed.authentication.delay.ms`, with a message that does not reveal whether the user exists,
- * and the connection closes. Without an exchange the response is ILLEGAL_SASL_STATE.
+ * Behaviour: processes one token of the exchange that SaslHandshake has started. After a failure, the broker
+ * waits for `connection.failed.authentication.delay.ms`, responds, and closes the connection. The message
+ * does not reveal whether the user exists. A request outside an exchange gets ILLEGAL_SASL_STATE.
  * Versions: v1 session lifetime.
  */
 export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {

@@ -10,9 +10,9 @@ type Requested = CreatePartitionsRequest['topics'][number];
 /**
  * CreatePartitions: v0-3.
  *
- * Behaviour: each topic succeeds or fails independently and has one result. A count that is not above the
- * current one is INVALID_PARTITIONS, a name that appears twice INVALID_REQUEST. The response is sent once the
- * new partitions have leaders.
+ * Behaviour: each topic succeeds or fails independently. A count that is not above the current one gets
+ * INVALID_PARTITIONS. A name that appears twice has one result, INVALID_REQUEST. The response is sent once
+ * the new partitions have leaders.
  * Versions: v2 flexible; v3 THROTTLING_QUOTA_EXCEEDED.
  */
 export const createPartitions: Handler<CreatePartitionsRequest, Response> = {

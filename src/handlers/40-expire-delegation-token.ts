@@ -14,8 +14,9 @@ type Response = InputOf<typeof ExpireDelegationTokenResponse>;
 /**
  * ExpireDelegationToken: v0-2.
  *
- * Behaviour: sets a token's expiry time, and removes it at once if the period is negative. Its owner and its
- * renewers may do that. Sessions already authenticated with the token keep the previous expiry time.
+ * Behaviour: sets a token's expiry time, or removes the token at once if the period is negative. Its owner
+ * and its renewers may do that. Sessions that have already authenticated with the token keep the previous
+ * expiry time.
  * Versions: encoding only.
  */
 export const expireDelegationToken: Handler<ExpireDelegationTokenRequest, Response> = {

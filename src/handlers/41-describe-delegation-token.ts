@@ -14,9 +14,9 @@ type Response = InputOf<typeof DescribeDelegationTokenResponse>;
 /**
  * DescribeDelegationToken: v0-3.
  *
- * Behaviour: lists tokens with their passwords: those that the client owns, requested or may renew, and
- * others with the permission Describe on the token or DescribeTokens on its owner. null asks for all owners,
- * an empty list for none.
+ * Behaviour: lists tokens with their passwords. A client sees the tokens that it owns, has requested or may
+ * renew. To see another token, it needs Describe on the token or DescribeTokens on its owner. A null list of
+ * owners selects all of them, and an empty list selects none.
  * Versions: v2 flexible; v3 token requester (KIP-373).
  */
 export const describeDelegationToken: Handler<DescribeDelegationTokenRequest, Response> = {

@@ -7,8 +7,9 @@ type Response = InputOf<typeof DeleteGroupsResponse>;
 /**
  * DeleteGroups: v0-3.
  *
- * Behaviour: deletes groups without members, and their offsets. Others get NON_EMPTY_GROUP or
- * GROUP_ID_NOT_FOUND. A group that is named twice has one result.
+ * Behaviour: deletes groups that have no members, together with their offsets. Other groups get
+ * NON_EMPTY_GROUP or GROUP_ID_NOT_FOUND. A group that is named twice has one result. The error message of v3
+ * is always null.
  * Versions: v3 a message for each group, which is always null: the error codes are sufficient.
  */
 export const deleteGroups: Handler<DeleteGroupsRequest, Response> = {

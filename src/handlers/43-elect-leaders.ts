@@ -14,11 +14,15 @@ const unclean = 1;
 /**
  * ElectLeaders: v0-2.
  *
- * Behaviour: a preferred election moves the leadership to the first replica if that is in sync. A partition
- * that needs no election gets ELECTION_NOT_NEEDED, or is left out if all partitions were asked for. A few
- * partitions move at a time, those with recent writes first; the ones still waiting after the timeout get
- * REQUEST_TIMED_OUT, and may still move. An unclean election needs all replicas to be running. The most
- * complete copy becomes leader, and the message says which; if all have lost their disks, the partition restarts empty.
+ * Behaviour: a preferred election moves the leadership to the first replica, if that replica is in sync. A
+ * partition that needs no election gets ELECTION_NOT_NEEDED, or is left out if the request is for all
+ * partitions. A few partitions move at a time, beginning with those that have recent writes. A partition that
+ * is still waiting at the timeout gets REQUEST_TIMED_OUT, but may move later.
+ *
+ * An unclean election needs all replicas to be running. The replica with the most complete log becomes the
+ * leader, and the response's message names it. If all replicas have lost their disks, the partition starts
+ * again empty.
+ *
  * Versions: v1 election type, top-level error.
  */
 export const electLeaders: Handler<ElectLeadersRequest, Response> = {

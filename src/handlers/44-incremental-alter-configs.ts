@@ -20,9 +20,9 @@ const operations: readonly ConfigOperation[] = ['set', 'delete', 'append', 'subt
 /**
  * IncrementalAlterConfigs: v0-1.
  *
- * Behaviour: sets, deletes, appends to and subtracts from single settings. Each resource succeeds or fails
- * independently, with all its changes. Changes take effect at once, without a restart. Log levels are kept
- * until the broker stops.
+ * Behaviour: sets or deletes single settings, or adds and removes items of a list. The changes of one
+ * resource succeed or fail together, and independently of other resources. They take effect without a
+ * restart. Log levels last until the broker stops.
  * Versions: v1 flexible.
  */
 export const incrementalAlterConfigs: Handler<IncrementalAlterConfigsRequest, Response> = {

@@ -13,8 +13,8 @@ type Response = InputOf<typeof AlterPartitionReassignmentsResponse>;
 /**
  * AlterPartitionReassignments: v0-1.
  *
- * Behaviour: responds once the reassignment is recorded; the replicas move afterwards. A new assignment
- * replaces one in progress, and null replicas cancel it.
+ * Behaviour: responds once the reassignment is recorded. The replicas move afterwards. A new assignment
+ * replaces one in progress, and a null list of replicas cancels it.
  * Versions: v1 whether the number of replicas may change.
  */
 export const alterPartitionReassignments: Handler<AlterPartitionReassignmentsRequest, Response> = {

@@ -9,9 +9,9 @@ type Response = InputOf<typeof OffsetDeleteResponse>;
 /**
  * OffsetDelete: v0.
  *
- * Behaviour: deletes offsets of topics that no member subscribes to; the others get
- * GROUP_SUBSCRIBED_TO_TOPIC. If the broker cannot read the subscriptions, the group must be empty
- * (NON_EMPTY_GROUP). A response with a group error lists no topics.
+ * Behaviour: deletes a group's offsets for topics that no member subscribes to. Other topics get
+ * GROUP_SUBSCRIBED_TO_TOPIC. If the group has members whose subscriptions the broker cannot read, the request
+ * gets NON_EMPTY_GROUP. A response with an error for the whole group lists no topics.
  */
 export const offsetDelete: Handler<OffsetDeleteRequest, Response> = {
   apiKey: 47,

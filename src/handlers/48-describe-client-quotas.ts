@@ -16,9 +16,9 @@ const Match = { exact: 0, default: 1, specified: 2 } as const;
 /**
  * DescribeClientQuotas: v0-1.
  *
- * Behaviour: lists the quotas of entities that have all the types and names of the filter; `strict` leaves
- * out those with more types. A filter for addresses cannot be combined with other types, and each type may
- * appear only once.
+ * Behaviour: lists the quotas of the entities that match every component of the filter. With `strict`,
+ * entities that have further types are left out. A filter may name each type only once, and cannot combine
+ * addresses with another type.
  * Versions: encoding only.
  */
 export const describeClientQuotas: Handler<DescribeClientQuotasRequest, Response> = {

@@ -16,8 +16,8 @@ type Requested = AlterClientQuotasRequest['entries'][number];
 /**
  * AlterClientQuotas: v0-1.
  *
- * Behaviour: sets and removes quotas of users, client ids, both together, or addresses; a null name sets the
- * default quota. Each entity succeeds or fails as a whole. A host name must be resolvable.
+ * Behaviour: sets and removes the quotas of a user, a client id, a pair of both, or an address. A null name
+ * stands for the default quota. Each entity succeeds or fails as a whole. A host name must be resolvable.
  * Versions: encoding only.
  */
 export const alterClientQuotas: Handler<AlterClientQuotasRequest, Response> = {

@@ -13,9 +13,9 @@ type Result = Response['results'][number];
 /**
  * DescribeUserScramCredentials: v0.
  *
- * Behaviour: null or an empty list asks for all users. Returns the mechanisms for which a user has
- * credentials, never the credentials themselves. A name that appears twice is DUPLICATE_RESOURCE, an unknown
- * one RESOURCE_NOT_FOUND.
+ * Behaviour: returns the mechanisms for which each user has credentials, but never the credentials
+ * themselves. A null or empty list selects all users. A name that appears twice gets DUPLICATE_RESOURCE, and
+ * an unknown one gets RESOURCE_NOT_FOUND.
  */
 export const describeUserScramCredentials: Handler<DescribeUserScramCredentialsRequest, Response> = {
   apiKey: 50,

@@ -11,9 +11,8 @@ type Response = InputOf<typeof AlterUserScramCredentialsResponse>;
 /**
  * AlterUserScramCredentials: v0.
  *
- * Behaviour: sets and deletes SCRAM credentials; the client sends passwords salted and hashed. Each user
- * succeeds or fails independently, and a user that appears twice is DUPLICATE_RESOURCE. Iterations are from
- * 4096 to 16384.
+ * Behaviour: sets and deletes SCRAM credentials, which the client has salted and hashed with 4,096 to 16,384
+ * iterations. Each user succeeds or fails independently. A user that appears twice gets DUPLICATE_RESOURCE.
  */
 export const alterUserScramCredentials: Handler<AlterUserScramCredentialsRequest, Response> = {
   apiKey: 51,

@@ -17,8 +17,8 @@ type PartitionResponse = Response['topics'][number]['partitions'][number];
 /**
  * DescribeQuorum: v0-2.
  *
- * Behaviour: returns the state of the metadata log's replicas, as its leader sees them; any broker answers. A
- * request for any other partition, or for several, gets UNKNOWN_TOPIC_OR_PARTITION.
+ * Behaviour: returns the state of the metadata log's replicas, as its leader sees them. Any broker serves
+ * this request. A request for any other partition, or for several, gets UNKNOWN_TOPIC_OR_PARTITION.
  * Versions: v1 times of the last fetch; v2 directories, endpoints, messages.
  */
 export const describeQuorum: Handler<DescribeQuorumRequest, Response> = {

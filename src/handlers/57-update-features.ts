@@ -19,8 +19,8 @@ const upgradeTypes: Readonly<Record<number, FeatureUpgradeType>> = {
 /**
  * UpdateFeatures: v0-2.
  *
- * Behaviour: applies all updates or none. An impossible level is INVALID_UPDATE_VERSION with the reason. Only
- * features that this broker fully supports can be updated.
+ * Behaviour: applies all updates or none. A level that cannot be set gets INVALID_UPDATE_VERSION with the
+ * reason. Only features that this broker fully supports can be updated.
  * Versions: v0 a flag allows downgrades; v1 upgrade types, validateOnly; v2 no result for each feature.
  */
 export const updateFeatures: Handler<UpdateFeaturesRequest, Response> = {

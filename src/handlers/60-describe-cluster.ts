@@ -18,10 +18,13 @@ const controllerEndpoints = 2;
 /**
  * DescribeCluster: v0-2.
  *
- * Behaviour: lists the brokers that have the client's listener. On a controller's listener a request for
- * controller endpoints gets the voters and the nodes with `process.roles=controller`, which
- * `--bootstrap-controller` of Kafka's tools needs. The other kind of listener returns MISMATCHED_ENDPOINT_TYPE. An unknown type is
- * UNSUPPORTED_ENDPOINT_TYPE. A tagged field of Pyralog's own requests a report for `explain` or the console.
+ * Behaviour: lists the brokers that have the client's listener. A controller listener lists the controllers
+ * instead: the voters, and the nodes with `process.roles=controller`. Kafka's tools need that list for
+ * `--bootstrap-controller`. A request for the other type of endpoint gets MISMATCHED_ENDPOINT_TYPE, and one
+ * for an unknown type gets UNSUPPORTED_ENDPOINT_TYPE.
+ *
+ * `pyralog explain` and the console request their reports through a tagged field that only Pyralog has.
+ *
  * Versions: v1 endpoint type; v2 fenced brokers.
  */
 export const describeCluster: Handler<DescribeClusterRequest, Response> = {

@@ -17,8 +17,9 @@ const TOO_MANY = 'The producers of the requested partitions do not fit into max.
 /**
  * DescribeProducers: v0.
  *
- * Behaviour: lists the active producers of each partition, with their last sequence and open transaction. Any
- * replica answers. Partitions whose producers exceed `max.request.memory.bytes` get POLICY_VIOLATION.
+ * Behaviour: lists the active producers of each partition, with their last sequence number and open
+ * transaction. Any replica serves this request. If a partition's producers do not fit into
+ * `max.request.memory.bytes`, it gets POLICY_VIOLATION.
  */
 export const describeProducers: Handler<DescribeProducersRequest, Response> = {
   apiKey: 61,

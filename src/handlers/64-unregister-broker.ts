@@ -7,8 +7,8 @@ type Response = InputOf<typeof UnregisterBrokerResponse>;
 /**
  * UnregisterBroker: v0.
  *
- * Behaviour: removes a broker that is gone, so that it gets no new replicas. It registers again if it comes back. A
- * broker that is alive gets INVALID_REQUEST; Kafka removes it.
+ * Behaviour: unregisters a broker that is down, so that it gets no new replicas. The broker registers again
+ * if it returns. Unlike Kafka, Pyralog rejects the request with INVALID_REQUEST if the broker is alive.
  */
 export const unregisterBroker: Handler<UnregisterBrokerRequest, Response> = {
   apiKey: 64,

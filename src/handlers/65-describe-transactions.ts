@@ -9,8 +9,9 @@ type TransactionResponse = Response['transactionStates'][number];
 /**
  * DescribeTransactions: v0.
  *
- * Behaviour: returns state, producer and partitions of each transactional id that this broker coordinates.
- * While a transaction is ending, only partitions without their marker are listed.
+ * Behaviour: returns the state, the producer and the partitions of each requested transactional id that this
+ * broker coordinates. While a transaction is ending, only the partitions that still lack its marker are
+ * listed.
  */
 export const describeTransactions: Handler<DescribeTransactionsRequest, Response> = {
   apiKey: 65,

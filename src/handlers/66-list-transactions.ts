@@ -36,10 +36,13 @@ const stateNames: ReadonlySet<string> = new Set([
 /**
  * ListTransactions: v0-2.
  *
- * Behaviour: lists the transactional ids that this broker coordinates; clients ask all brokers. State filters
- * that are unknown match nothing and are returned. The pattern has RE2's syntax, or Java's if it has lookarounds or back
- * references. It sees only the ids that the client may describe; one that is too large or too expensive for them gets
+ * Behaviour: lists the transactional ids that this broker coordinates. Clients send the request to every
+ * broker. An unknown state in the filter matches nothing, and the response names it.
+ *
+ * A pattern has RE2's syntax, or Java's if it has lookarounds or back references. It is matched only against
+ * the ids that the client may describe. If it is too large, or too costly for those ids, the request gets
  * INVALID_REGULAR_EXPRESSION.
+ *
  * Versions: v1 minimum duration (KIP-994); v2 a pattern that must match the whole id (KIP-1152).
  */
 export const listTransactions: Handler<ListTransactionsRequest, Response> = {

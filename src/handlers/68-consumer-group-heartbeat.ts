@@ -18,10 +18,10 @@ type Response = InputOf<typeof ConsumerGroupHeartbeatResponse>;
 /**
  * ConsumerGroupHeartbeat: v0-1.
  *
- * Behaviour: a member joins with epoch 0 and leaves with -1, or -2 temporarily as a static member. The broker
- * assigns the partitions, with `uniform` or `range`, and moves each member towards its target assignment: a
- * partition is given to a member once its previous owner has confirmed the revocation. The response includes
- * the assignment if it has changed.
+ * Behaviour: a member joins with epoch 0 and leaves with epoch -1. A static member leaves temporarily with
+ * epoch -2. The broker assigns the partitions with `uniform` or `range`, and hands a partition to its new
+ * owner once the previous owner has confirmed its revocation. The response includes the assignment if it has
+ * changed.
  * Versions: v1 subscription to a regular expression, in RE2 syntax; members choose their ids.
  */
 export const consumerGroupHeartbeat: Handler<ConsumerGroupHeartbeatRequest, Response> = {

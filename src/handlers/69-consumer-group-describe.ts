@@ -23,8 +23,8 @@ const CONSUMER_MEMBER = 1;
  * ConsumerGroupDescribe: v0-1.
  *
  * Behaviour: describes groups of the consumer protocol, with the current and target assignment of each
- * member. Other groups get GROUP_ID_NOT_FOUND; clients then fall back to DescribeGroups. They do the same after
- * UNSUPPORTED_VERSION, which all groups get while the protocol is off.
+ * member. Any other group gets GROUP_ID_NOT_FOUND. While the protocol is off, every group gets
+ * UNSUPPORTED_VERSION. After either error, clients fall back to DescribeGroups.
  * Versions: v1 the protocol that each member uses.
  */
 export const consumerGroupDescribe: Handler<ConsumerGroupDescribeRequest, Response> = {

@@ -23,10 +23,10 @@ const acceptedCompressionTypes: readonly number[] = [
 /**
  * GetTelemetrySubscriptions: v0.
  *
- * Behaviour: tells a client which metrics to report and how often, based on the client metrics subscriptions
- * that match it, and assigns it an instance id. A client that asks again before its interval is over gets
- * THROTTLING_QUOTA_EXCEEDED, unless a subscription has changed. Metrics are requested as cumulative values,
- * not deltas.
+ * Behaviour: gives a client an instance id, and tells it which metrics to report and how often, according to
+ * the subscriptions that match it. A client that repeats the request before its interval is over gets
+ * THROTTLING_QUOTA_EXCEEDED, unless a subscription has changed. The broker requests cumulative values, not
+ * deltas.
  */
 export const getTelemetrySubscriptions: Handler<GetTelemetrySubscriptionsRequest, Response> = {
   apiKey: 71,

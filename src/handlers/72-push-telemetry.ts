@@ -18,9 +18,10 @@ type Response = InputOf<typeof PushTelemetryResponse>;
 /**
  * PushTelemetry: v0.
  *
- * Behaviour: keeps the metrics that a subscription asks for, within `telemetry.client.bytes`; they then appear in
- * `/metrics` of this broker. Rejects a report that comes too early, belongs to another subscription, is too large
- * before or after decompression, or cannot be read (INVALID_RECORD: the client then stops reporting).
+ * Behaviour: keeps the subscribed metrics of a report, up to `telemetry.client.bytes`, and shows them in this
+ * broker's `/metrics`. A report is rejected if it comes too early, belongs to another subscription, or is too
+ * large before or after decompression. An unreadable report gets INVALID_RECORD, after which the client stops
+ * reporting.
  */
 export const pushTelemetry: Handler<PushTelemetryRequest, Response> = {
   apiKey: 72,

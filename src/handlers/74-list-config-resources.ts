@@ -15,8 +15,8 @@ const listedTypes: readonly number[] = Object.values(ResourceType);
 /**
  * ListConfigResources: v0-1.
  *
- * Behaviour: lists topics, brokers and their loggers, and the groups and client metrics subscriptions that
- * have settings. An unknown type is UNSUPPORTED_VERSION.
+ * Behaviour: lists the topics, the brokers and their loggers. It also lists the groups and client metrics
+ * subscriptions that have settings. An unknown type gets UNSUPPORTED_VERSION.
  * Versions: v0 client metrics subscriptions only; v1 types to list (none: all).
  */
 export const listConfigResources: Handler<ListConfigResourcesRequest, Response> = {

@@ -16,8 +16,9 @@ type TopicResponse = Response['topics'][number];
 /**
  * DescribeTopicPartitions: v0.
  *
- * Behaviour: returns topics sorted by name (no names: all topics), up to `responsePartitionLimit` partitions,
- * then a cursor for the next page. The limit is at least 1 and at most `max.request.partition.size.limit`.
+ * Behaviour: returns the requested topics in the order of their names, or all topics if the request names
+ * none. A response that reaches the request's limit on partitions has a cursor for the next page. That limit
+ * is at least 1, and at most `max.request.partition.size.limit`.
  */
 export const describeTopicPartitions: Handler<DescribeTopicPartitionsRequest, Response> = {
   apiKey: 75,

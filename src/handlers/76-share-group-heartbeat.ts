@@ -15,9 +15,9 @@ type Response = InputOf<typeof ShareGroupHeartbeatResponse>;
 /**
  * ShareGroupHeartbeat: v1.
  *
- * Behaviour: a member joins with epoch 0 and leaves with -1. The broker assigns the partitions with `simple`:
- * with more members than partitions, several read the same one. The response includes the assignment if it
- * has changed.
+ * Behaviour: a member joins with epoch 0 and leaves with epoch -1. The broker assigns the partitions with
+ * `simple`. If there are more members than partitions, several members read the same one. The response
+ * includes the assignment if it has changed.
  */
 export const shareGroupHeartbeat: Handler<ShareGroupHeartbeatRequest, Response> = {
   apiKey: 76,

@@ -23,8 +23,8 @@ type Response = InputOf<typeof ShareAcknowledgeResponse>;
 /**
  * ShareAcknowledge: v1-2.
  *
- * Behaviour: acknowledges records that a member holds: accepted, released to others, or rejected. The
- * response is sent once the acknowledgements are durable.
+ * Behaviour: accepts, releases or rejects records that a member holds. The response is sent once the
+ * acknowledgements are durable.
  * Versions: v2 renewal (KIP-1222).
  */
 export const shareAcknowledge: Handler<ShareAcknowledgeRequest, Response> = {

@@ -7,9 +7,9 @@ type Response = InputOf<typeof AddRaftVoterResponse>;
 /**
  * AddRaftVoter: v0-1.
  *
- * Behaviour: promotes an observer of the metadata log, which may be a broker, to a voter, and responds once
- * it is one. The node is reached at its registered address. The resulting voter set overrides
- * `controller.quorum.voters`.
+ * Behaviour: promotes an observer of the metadata log to a voter, and responds once it is one. The observer
+ * may be a broker, and is contacted at its registered address. The new set of voters overrides
+ * `controller.quorum.voters`. The option of v1 for an earlier response has no effect.
  * Versions: v1 can request an earlier response, which has no effect here.
  */
 export const addRaftVoter: Handler<AddRaftVoterRequest, Response> = {

@@ -10,8 +10,8 @@ type Response = InputOf<typeof RemoveRaftVoterResponse>;
 /**
  * RemoveRaftVoter: v0.
  *
- * Behaviour: the node keeps replicating the metadata log as an observer. Rejected if no majority of the
- * remaining voters is alive.
+ * Behaviour: turns a voter into an observer, which keeps replicating the metadata log. The request is
+ * rejected unless a majority of the remaining voters is alive.
  */
 export const removeRaftVoter: Handler<RemoveRaftVoterRequest, Response> = {
   apiKey: 81,

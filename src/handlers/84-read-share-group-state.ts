@@ -6,8 +6,8 @@ type Requested = ReadShareGroupStateRequest['topics'][number]['partitions'][numb
 /**
  * ReadShareGroupState: v0.
  *
- * Behaviour: returns the state of share partitions. The leader epoch in the request fences writes from
- * earlier leaders.
+ * Behaviour: returns the state of share partitions. The coordinator remembers the request's leader epoch, and
+ * rejects later writes with a lower one.
  */
 export const readShareGroupState = stateHandler(
   84,

@@ -23,10 +23,10 @@ type TaskOffsets = StreamsGroupHeartbeatRequest['taskOffsets'];
 /**
  * StreamsGroupHeartbeat: v0-1.
  *
- * Behaviour: a member joins with epoch 0 and the topology of its application, and leaves with -1, or -2
- * temporarily as a static member. The broker creates the application's internal topics, assigns the tasks,
- * and moves each member towards its target assignment. The response includes the tasks and the endpoints of
- * other members if they have changed, and says why a group has to wait.
+ * Behaviour: a member joins with epoch 0 and its application's topology, and leaves with epoch -1. A static
+ * member leaves temporarily with epoch -2. The broker creates the application's internal topics, assigns the
+ * tasks, and moves each member towards its target assignment. The response includes the member's tasks and
+ * the other members' endpoints if they have changed. If the group has to wait, the response says why.
  * Versions: v1 reports missing client tags; 64-bit recovery lag. The broker never requests a topology
  * description: only a Kafka plugin would store it.
  */

@@ -21,8 +21,9 @@ const NOT_STORED = 1;
 /**
  * StreamsGroupDescribe: v0-1.
  *
- * Behaviour: describes streams groups: their topology, and the current and target tasks of each member. Other
- * groups get GROUP_ID_NOT_FOUND.
+ * Behaviour: describes streams groups, with their topology and the current and target tasks of each member.
+ * Other groups get GROUP_ID_NOT_FOUND. The response never has the topology description of v1, which only a
+ * Kafka plugin would store.
  * Versions: v1 the assignor, and whether there is a description of the topology, which is never the case
  * here.
  */

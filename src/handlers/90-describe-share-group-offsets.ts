@@ -17,8 +17,8 @@ type GroupResponse = Response['groups'][number];
 /**
  * DescribeShareGroupOffsets: v0-1.
  *
- * Behaviour: returns a share group's start offset for each partition. Null topics select all that the group
- * has started to read.
+ * Behaviour: returns a share group's start offset for each partition. A null list of topics selects all that
+ * the group has started to read.
  * Versions: v1 the lag: records that still await delivery.
  */
 export const describeShareGroupOffsets: Handler<DescribeShareGroupOffsetsRequest, Response> = {

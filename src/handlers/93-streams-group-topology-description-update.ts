@@ -13,8 +13,9 @@ const NO_PLUGIN = 'The broker has no streams group topology description plugin c
 /**
  * StreamsGroupTopologyDescriptionUpdate: v0.
  *
- * Behaviour: the same as Kafka without `group.streams.topology.description.plugin.class`:
- * UNSUPPORTED_VERSION. No member sends it, because no heartbeat asks for a description.
+ * Behaviour: always returns UNSUPPORTED_VERSION, as Kafka does without
+ * `group.streams.topology.description.plugin.class`. No member sends this request, because the broker never
+ * requests a topology description.
  */
 export const streamsGroupTopologyDescriptionUpdate: Handler<
   StreamsGroupTopologyDescriptionUpdateRequest,
