@@ -22,7 +22,7 @@ export function* availabilityFamilies(brokers: readonly RunningBroker[]): Genera
   }
   yield {
     name: 'pyralog_partition_problem',
-    help: '1 for each partition that rejects writes, has a single copy or a faulty replica, or depends on one rack, with the reason',
+    help: '1 for each partition that rejects writes or has too little redundancy; the labels say how and why',
     type: 'gauge',
     samples: samples(),
   };
@@ -36,7 +36,7 @@ export function* availabilityFamilies(brokers: readonly RunningBroker[]): Genera
   yield single(
     'pyralog_single_copy_partitions',
     'gauge',
-    'Partitions that accept writes with a single copy, in a multi-broker cluster',
+    'Partitions that accept writes but have only one copy; always 0 on a single broker',
     counts['one-copy'],
   );
 }

@@ -17,7 +17,7 @@ function histogramFamily(name: string, help: string, { boundsMs, count, counts, 
 export function* bottleneckFamilies({ bottlenecks, host }: BrokerServices): Generator<Family> {
   yield histogramFamily(
     'pyralog_disk_synced_write_seconds',
-    'Duration of the synced writes for which acknowledgements wait',
+    'Duration of the fsynced writes that producers wait for',
     bottlenecks.syncedWrites,
   );
   yield histogramFamily(
@@ -28,7 +28,7 @@ export function* bottleneckFamilies({ bottlenecks, host }: BrokerServices): Gene
   yield single(
     'pyralog_disk_backpressure_seconds_total',
     'counter',
-    'Time for which appends waited because segment writes or a checkpoint were behind',
+    'Time that producers have waited for writes to segment files or for a checkpoint',
     bottlenecks.heldMs / 1_000,
   );
   const quota = host.cpuQuota?.();
@@ -47,7 +47,7 @@ export function* bottleneckFamilies({ bottlenecks, host }: BrokerServices): Gene
   yield {
     name: 'pyralog_bottleneck',
     type: 'gauge',
-    help: 'Whether the broker warns that a resource slows clients down: disk or cpu',
+    help: '1 while this resource, disk or cpu, slows clients down',
     samples: resources.map((resource) => ({
       labels: { resource },
       value: Number(bottlenecks.isLimitedBy(resource)),

@@ -15,7 +15,12 @@ export function* brokerFamilies(broker: RunningBroker | null): Generator<Family>
   const reason = broker?.services.fitness.reason ?? null;
   const isStopping = broker?.notReadyReason() === 'stopping';
   const state = broker === null ? STARTING : isStopping ? SHUTTING_DOWN : RUNNING;
-  yield single('kafka_server_kafkaserver_brokerstate', 'gauge', '1 starting, 3 serving, 7 stopping', state);
+  yield single(
+    'kafka_server_kafkaserver_brokerstate',
+    'gauge',
+    'State of the broker: 1 while it starts, 3 while it serves clients, 7 while it stops',
+    state,
+  );
   yield single(
     'kafka_log_logmanager_offlinelogdirectorycount',
     'gauge',
@@ -24,7 +29,7 @@ export function* brokerFamilies(broker: RunningBroker | null): Generator<Family>
   );
   yield {
     name: 'pyralog_broker_unfit',
-    help: '1 for the reason why this broker is unfit to lead and to serve clients',
+    help: '1 while this broker is unfit for the reason in the label',
     type: 'gauge',
     samples: Object.keys(unfitTexts)
       .filter(isFault)

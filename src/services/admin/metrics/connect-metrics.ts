@@ -14,7 +14,7 @@ export function* connectFamilies(health: ConnectHealth | null): Generator<Family
   yield single(
     'pyralog_connect_check_complete',
     'gauge',
-    "0 if Connect's state could not be read in full, so that its other metrics may be missing or old",
+    "1 if Connect's state was read in full; with 0, the other metrics of Connect may be missing or old",
     Number(isComplete),
   );
   yield single(
@@ -25,7 +25,7 @@ export function* connectFamilies(health: ConnectHealth | null): Generator<Family
   );
   yield {
     name: 'pyralog_connector_problem',
-    help: `1 for the reason why a connector has stopped or is degraded: ${PROBLEM_REASONS.join(', ')}`,
+    help: `1 while the connector is stopped or degraded for the reason in the label: ${PROBLEM_REASONS.join(', ')}`,
     type: 'gauge',
     samples: problemSamples(connectors),
   };

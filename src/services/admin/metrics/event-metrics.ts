@@ -13,7 +13,7 @@ const RECENT_MS = 5 * 60_000;
 export function* eventFamilies(logs: readonly EventLog[], nowMs: number): Generator<Family> {
   yield {
     name: 'pyralog_warnings_total',
-    help: `Warnings among the broker's events, by kind: ${KINDS.join(', ')}`,
+    help: `Warnings that the broker has recorded, by kind: ${KINDS.join(', ')}`,
     type: 'counter',
     samples: KINDS.map((kind) => ({
       labels: { kind },

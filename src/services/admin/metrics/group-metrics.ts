@@ -27,7 +27,7 @@ export function* groupFamilies(brokers: readonly RunningBroker[]): Generator<Fam
   yield single(
     'pyralog_consumergroup_omitted',
     'gauge',
-    'Empty groups without series of their own, because of admin.metrics.empty.group.offsets',
+    'Empty groups that this scrape omits because of admin.metrics.empty.group.offsets',
     groups.omittedCount,
   );
   const byPartition = (value: (topicPartition: PartitionKey) => number): Family['samples'] =>
@@ -49,18 +49,16 @@ export function* groupFamilies(brokers: readonly RunningBroker[]): Generator<Fam
   const lag = (topicPartition: PartitionKey): number => topicPartition.lag;
   const knownLag = (topicPartition: PartitionKey): number => Math.max(0, topicPartition.lag);
   yield gauge('kafka_consumergroup_current_offset', 'Committed offset', byPartition(offset));
-  yield gauge('kafka_consumergroup_current_offset_sum', 'Committed offsets of a topic', byTopic(offset));
   yield gauge(
-    'kafka_consumergroup_lag',
-    'Records between the committed offset and the end',
-    byPartition(lag),
+    'kafka_consumergroup_current_offset_sum',
+    "Sum of the group's committed offsets in the topic",
+    byTopic(offset),
   );
-  yield gauge(
-    'kafka_consumergroup_uncommitted_offsets',
-    'The lag, as Grafana Cloud names it',
-    byPartition(lag),
-  );
-  yield gauge('kafka_consumergroup_lag_sum', 'Lag of a topic', byTopic(knownLag));
+  const lagHelp = 'End offset minus the committed offset; -1 while the end offset is unknown';
+  yield gauge('kafka_consumergroup_lag', lagHelp, byPartition(lag));
+  // Grafana Cloud has this name for the lag.
+  yield gauge('kafka_consumergroup_uncommitted_offsets', lagHelp, byPartition(lag));
+  yield gauge('kafka_consumergroup_lag_sum', "Sum of the group's lag in the topic", byTopic(knownLag));
 }
 
 /** Names of Kafka's GroupMetadataManager. */

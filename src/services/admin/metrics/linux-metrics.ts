@@ -10,7 +10,7 @@ export function* linuxFamilies(): Generator<Family> {
   for (const kind of ['read', 'write']) {
     const sizeBytes = numberIn('/proc/self/io', new RegExp(`^${kind}_bytes: (\\d+)`, 'm'));
     if (sizeBytes === null) continue;
-    const help = `Bytes that the process made the disk ${kind}`;
+    const help = `Bytes of disk ${kind}s by this process`;
     yield single(`kafka_server_kafkaserver_linux_disk_${kind}_bytes`, 'gauge', help, sizeBytes);
   }
 }

@@ -13,18 +13,28 @@ export function* memoryFamilies({ memory }: BrokerServices): Generator<Family> {
   yield single(
     'pyralog_memory_budget_used_bytes',
     'gauge',
-    'Estimated memory of all tables except requests',
+    'Estimated memory that topics, groups, producers and other state take of the memory budget',
     memory.usedBytes,
   );
-  yield single('pyralog_memory_budget_limit_bytes', 'gauge', 'Memory that these tables share', memory.bytes);
-  yield byTable('table_used_bytes', 'gauge', 'Estimated memory of a table', 'usedBytes');
+  yield single('pyralog_memory_budget_limit_bytes', 'gauge', 'Size of the memory budget', memory.bytes);
+  yield byTable(
+    'table_used_bytes',
+    'gauge',
+    'Estimated memory of one kind of state, which the label names',
+    'usedBytes',
+  );
   yield byTable(
     'table_limit_bytes',
     'gauge',
-    'Limit of a table: its setting, or what the others leave of the budget',
+    'Memory limit of one kind of state: its own setting, or else what the other kinds leave of the budget',
     'bytes',
   );
-  yield byTable('refusals_total', 'counter', 'Additions that were refused at the limit', 'refusedCount');
+  yield byTable(
+    'refusals_total',
+    'counter',
+    'New entries that were refused for lack of memory',
+    'refusedCount',
+  );
   yield byTable(
     'expired_early_total',
     'counter',

@@ -18,12 +18,20 @@ export function* metadataLogFamilies({
   const appended = counters.rates.take('metadata records', log.endOffset, host.monotonic.nowMs());
   const state = stateOf(log, nodeId);
   const gauges: readonly (readonly [name: string, help: string, value: number])[] = [
-    ['current_leader', 'Node id of the controller, -1 while there is none', log.leaderId],
+    ['current_leader', 'Node id of the controller; -1 while there is none', log.leaderId],
     ['current_epoch', 'Epoch of the controller', log.leaderEpoch],
     ['high_watermark', 'High watermark of the metadata log', log.highWatermark],
-    ['log_end_offset', 'Next offset of the metadata log', log.endOffset],
-    ['append_records_rate', 'Records appended per second by the controller', log.isLeader ? appended : 0],
-    ['fetch_records_rate', 'Records received per second from the controller', log.isLeader ? 0 : appended],
+    ['log_end_offset', 'End offset of the metadata log', log.endOffset],
+    [
+      'append_records_rate',
+      'Metadata records appended per second; 0 unless this node is the controller',
+      log.isLeader ? appended : 0,
+    ],
+    [
+      'fetch_records_rate',
+      'Metadata records received per second from the controller',
+      log.isLeader ? 0 : appended,
+    ],
   ];
   const commits = counters.metadataCommits.takeRecentMs();
   for (const prefix of PREFIXES) {
@@ -41,7 +49,7 @@ export function* metadataLogFamilies({
     }
   }
   const help =
-    '1 for the role of this broker in the metadata quorum: leader, follower, observer or unattached';
+    "Always 1; the label has this node's role in the metadata quorum: leader, follower, observer or unattached";
   yield {
     name: 'kafka_server_raftmetrics_current_state',
     help,

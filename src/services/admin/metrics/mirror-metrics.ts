@@ -17,7 +17,7 @@ export function* mirrorFamilies(services: BrokerServices): Generator<Family> {
     );
   yield {
     name: 'pyralog_mirror_lag',
-    help: 'Offsets that the source had at the last successful fetch, and that are not copied yet',
+    help: 'Offsets that remain to be copied, as of the last successful fetch from the source',
     type: 'gauge',
     samples: ofPartitions(({ lastFetch }) => lastFetch?.lag ?? null),
   };
@@ -46,7 +46,7 @@ export function* mirrorFamilies(services: BrokerServices): Generator<Family> {
   };
   yield {
     name: 'pyralog_mirror_problems',
-    help: 'Current problems with the copy of topics, settings and group offsets',
+    help: 'Problems that currently keep topics, settings or group offsets from being copied',
     type: 'gauge',
     samples: mirrors.map(({ mirror, problemCount }) => ({ labels: { mirror }, value: problemCount })),
   };

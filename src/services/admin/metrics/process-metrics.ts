@@ -54,7 +54,7 @@ export class ProcessWatch {
       Math.round(utilization.idle * 1e6),
     );
     for (const name of IDLE_NAMES) {
-      yield single(name, 'gauge', 'Share of time in which the event loop was idle, 0 to 1', 1 - busy);
+      yield single(name, 'gauge', 'Share of time in which the event loop was idle, from 0 to 1', 1 - busy);
     }
     yield {
       name: 'nodejs_gc_duration_seconds_sum',
@@ -95,12 +95,12 @@ function* loopFamilies(delay: IntervalHistogram): Generator<Family> {
   const late = (nanoseconds: number): number =>
     hasSeen ? Math.max(0, nanoseconds / 1e9 - DELAY_RESOLUTION_MS / 1000) : 0;
   const name = 'nodejs_eventloop_lag_';
-  const help = 'Delay of the event loop since the last scrape';
-  yield single(`${name}mean_seconds`, 'gauge', `${help}: mean`, late(delay.mean));
-  yield single(`${name}max_seconds`, 'gauge', `${help}: longest`, late(delay.max));
+  const help = 'delay of the event loop since the last scrape';
+  yield single(`${name}mean_seconds`, 'gauge', `Mean ${help}`, late(delay.mean));
+  yield single(`${name}max_seconds`, 'gauge', `Longest ${help}`, late(delay.max));
   for (const percent of [50, 90, 99]) {
     const value = late(delay.percentile(percent));
-    yield single(`${name}p${percent}_seconds`, 'gauge', `${help}: ${percent} %`, value);
+    yield single(`${name}p${percent}_seconds`, 'gauge', `${percent}th percentile of the ${help}`, value);
   }
   delay.reset();
 }
@@ -119,7 +119,7 @@ function* memoryAndCpu(): Generator<Family> {
   yield single('process_cpu_system_seconds_total', 'counter', 'CPU time in system mode', system / 1e6);
   const startedSeconds = performance.timeOrigin / 1000;
   yield single('process_start_time_seconds', 'gauge', 'Start of the process, as a Unix time', startedSeconds);
-  yield single('nodejs_heap_size_total_bytes', 'gauge', 'JavaScript heap', heapTotal);
+  yield single('nodejs_heap_size_total_bytes', 'gauge', 'Size of the JavaScript heap', heapTotal);
   yield single('nodejs_heap_size_used_bytes', 'gauge', 'JavaScript heap in use', heapUsed);
   yield single('nodejs_external_memory_bytes', 'gauge', 'Memory outside the heap', external);
   yield single(

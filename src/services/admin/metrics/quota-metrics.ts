@@ -20,7 +20,7 @@ export function* quotaFamilies({ host, quotas }: BrokerServices): Generator<Fami
     yield waits(`kafka_server_${kind}_throttle_time`, meters);
   }
   const { meters } = quotas.mutations;
-  const help = 'Partition creations and deletions left in the quota of a client; throttled below 0';
+  const help = 'Partitions that a client may still create or delete; below 0, the client is throttled';
   yield family(`${MUTATIONS}tokens`, help, meters, ({ gauge, limit }) => gauge.left(limit, nowMs));
   yield waits(`${MUTATIONS}throttle_time`, meters);
 }

@@ -11,7 +11,7 @@ export function* registryFamilies({ schemaLog }: Pick<BrokerServices, 'schemaLog
     ['schemas', 'gauge', metrics.schemas, 'Schema ids in all contexts'],
     ['offset', 'gauge', metrics.offset, 'Offset of _schemas up to which this broker has read'],
     ['skipped_records', 'gauge', metrics.skippedRecords, 'Records of _schemas that could not be read'],
-    ['writes_total', 'counter', metrics.writes, 'Changes of the registry through this broker'],
+    ['writes_total', 'counter', metrics.writes, 'Changes to the registry that were made through this broker'],
     ['failed_writes_total', 'counter', metrics.failedWrites, 'Changes that could not be stored'],
   ] as const;
   for (const [name, type, value, help] of families)

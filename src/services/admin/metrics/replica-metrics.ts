@@ -27,13 +27,13 @@ export function* replicaFamilies(services: BrokerServices, survey: Survey): Gene
     yield single(
       `${name}shrinks${suffix}`,
       type,
-      'ISR shrinks of partitions led by this broker',
+      'Times that the in-sync replicas of a partition led by this broker have shrunk',
       inSyncShrinks,
     );
     yield single(
       `${name}expands${suffix}`,
       type,
-      'ISR expansions of partitions led by this broker',
+      'Times that the in-sync replicas of a partition led by this broker have grown',
       inSyncExpansions,
     );
   }
@@ -60,8 +60,8 @@ function* controllerFamilies({ metadata, nodeId }: BrokerServices, { topics }: S
   const gauge = (name: string, help: string, value: number): Family =>
     single(`kafka_controller_kafkacontroller_${name}`, 'gauge', help, value);
   yield gauge('activecontrollercount', '1 on the active controller', isController ? 1 : 0);
-  yield gauge('activebrokercount', 'Brokers that are not fenced', brokers.length - fenced);
-  yield gauge('fencedbrokercount', 'Brokers that are fenced', fenced);
+  yield gauge('activebrokercount', 'Brokers that the controller counts as up', brokers.length - fenced);
+  yield gauge('fencedbrokercount', 'Brokers that the controller counts as down', fenced);
   yield gauge('globaltopiccount', 'Topics of the cluster', topics.length);
 }
 
@@ -77,9 +77,13 @@ const isAtMinInSync = ({ here, inSyncCount, minInSyncCount }: SurveyedPartition)
   here?.isLeader === true && inSyncCount === minInSyncCount;
 
 const gauges: readonly (readonly [...Name, value: (partition: SurveyedPartition) => number | null])[] = [
-  ['kafka_log_log_size', 'Bytes of the log on this broker', ({ here }) => here?.sizeBytes ?? null],
+  ['kafka_log_log_size', 'Size of the log on this broker, in bytes', ({ here }) => here?.sizeBytes ?? null],
   ['kafka_log_log_logstartoffset', 'First offset of the log', ({ here }) => here?.startOffset ?? null],
-  ['kafka_log_log_logendoffset', 'Next offset of the log', ({ here }) => here?.endOffset ?? null],
+  [
+    'kafka_log_log_logendoffset',
+    'End offset of the log, which the next record will get',
+    ({ here }) => here?.endOffset ?? null,
+  ],
   [
     'kafka_cluster_partition_laststableoffsetlag',
     'Offsets that open transactions hide from read_committed consumers',
@@ -97,12 +101,12 @@ const gauges: readonly (readonly [...Name, value: (partition: SurveyedPartition)
   ],
   [
     'kafka_cluster_partition_underminisr',
-    '1 on the leader if the ISR is smaller than min.insync.replicas',
+    '1 on the leader if fewer than min.insync.replicas replicas are in sync',
     (partition) => ifLed(partition, Number(isUnderMinInSync(partition))),
   ],
   [
     'kafka_cluster_partition_atminisr',
-    '1 on the leader if the ISR size equals min.insync.replicas',
+    '1 on the leader if exactly min.insync.replicas replicas are in sync',
     (partition) => ifLed(partition, Number(isAtMinInSync(partition))),
   ],
 ];
@@ -111,7 +115,7 @@ const counts: readonly (readonly [...Name, isCounted: (partition: SurveyedPartit
   ['kafka_server_replicamanager_partitioncount', 'Replicas on this broker', ({ here }) => here !== null],
   [
     'kafka_server_replicamanager_leadercount',
-    'Leaders on this broker',
+    'Partitions led by this broker',
     ({ here }) => here?.isLeader === true,
   ],
   [
@@ -121,12 +125,12 @@ const counts: readonly (readonly [...Name, isCounted: (partition: SurveyedPartit
   ],
   [
     'kafka_server_replicamanager_underminisrpartitioncount',
-    'Partitions led by this broker whose ISR is smaller than min.insync.replicas',
+    'Partitions led by this broker that have fewer than min.insync.replicas replicas in sync',
     isUnderMinInSync,
   ],
   [
     'kafka_server_replicamanager_atminisrpartitioncount',
-    'Partitions led by this broker whose ISR size equals min.insync.replicas',
+    'Partitions led by this broker that have exactly min.insync.replicas replicas in sync',
     isAtMinInSync,
   ],
   [

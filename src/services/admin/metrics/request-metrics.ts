@@ -11,12 +11,12 @@ const QUANTILES: readonly number[] = [0.5, 0.75, 0.95, 0.98, 0.99, 0.999];
 const QUANTILE_LABELS: readonly string[] = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'];
 
 const stages: readonly (readonly [name: string, help: string, stage: keyof RequestDurations & string])[] = [
-  ['totaltimems', 'from the arrival of a request to its answer', 'total'],
-  ['requestqueuetimems', 'behind earlier requests of the connection', 'queue'],
-  ['localtimems', 'in the handler', 'local'],
-  ['remotetimems', 'waiting for the disk, other brokers, group members or records', 'remote'],
-  ['responsequeuetimems', 'behind the responses to earlier requests of the connection', 'answerQueue'],
-  ['responsesendtimems', 'until the socket accepted the response', 'send'],
+  ['totaltimems', 'from the arrival of a request to its response', 'total'],
+  ['requestqueuetimems', 'that a request waits for earlier requests of its connection', 'queue'],
+  ['localtimems', 'that a request spends in its handler', 'local'],
+  ['remotetimems', 'that a request waits for the disk, other brokers, group members or records', 'remote'],
+  ['responsequeuetimems', 'that a response waits for earlier responses on its connection', 'answerQueue'],
+  ['responsesendtimems', 'that a response waits for the socket to accept it', 'send'],
 ];
 
 export function* requestFamilies(counters: BrokerCounters): Generator<Family> {
@@ -29,7 +29,7 @@ export function* requestFamilies(counters: BrokerCounters): Generator<Family> {
   for (const [name, what, stage] of stages) {
     yield {
       name: PREFIX + name,
-      help: `Milliseconds ${what}, by API: quantiles since the last scrape`,
+      help: `Milliseconds ${what}, as quantiles since the last scrape`,
       // Not `summary`: Prometheus 3 would turn the quantile 0.50 of a summary into 0.5, which no dashboard selects.
       type: 'gauge',
       samples: quantileSamples(counters, stage),

@@ -35,10 +35,10 @@ function* eachOf(
 function* clusterFamilies({ metadata }: BrokerServices): Generator<Family> {
   const brokers = [...metadata.image.brokers.values()];
   const alive = brokers.filter(({ isFenced }) => !isFenced);
-  yield single('kafka_brokers', 'gauge', 'Number of brokers in the cluster', alive.length);
+  yield single('kafka_brokers', 'gauge', 'Brokers of the cluster that are up', alive.length);
   yield {
     name: 'kafka_broker_info',
-    help: 'Information about a broker',
+    help: 'Always 1; the labels have the id and address of a registered broker',
     type: 'gauge',
     samples: brokers.map(({ id, endpoints }) => {
       const [first] = endpoints;
@@ -84,7 +84,7 @@ const told = (name: string, help: string, numberOf: (partition: SurveyedPartitio
 const gauges: readonly ToldGauge[] = [
   told(
     'kafka_topic_partition_leader',
-    'Node id of the leader, -1 while there is none',
+    'Node id of the leader; -1 while there is none',
     ({ leaderId }) => leaderId,
   ),
   [

@@ -13,9 +13,9 @@ const counters: readonly (readonly [name: string, help: string, field: TrafficFi
   ['bytesin', 'Bytes of batches appended', 'bytesIn'],
   ['bytesout', 'Bytes of batches fetched', 'bytesOut'],
   ['totalproducerequests', 'Produce requests, counted once per partition', 'produceRequests'],
-  ['failedproducerequests', 'Appends refused', 'failedProduceRequests'],
+  ['failedproducerequests', 'Failed Produce requests, counted once per partition', 'failedProduceRequests'],
   ['totalfetchrequests', 'Fetch requests, counted once per partition', 'fetchRequests'],
-  ['failedfetchrequests', 'Reads refused', 'failedFetchRequests'],
+  ['failedfetchrequests', 'Failed Fetch requests, counted once per partition', 'failedFetchRequests'],
   [
     'producemessageconversions',
     'Records converted from an old record format, or to the compression type of the topic',

@@ -10,7 +10,7 @@ export function* transactionFamilies(brokers: readonly BrokerServices[]): Genera
   yield single(
     'pyralog_transaction_oldest_open_seconds',
     'gauge',
-    'Age of the oldest of them; 0 if there are none',
+    'Age of the oldest open transaction that this broker coordinates; 0 if there is none',
     ageMs / 1000,
   );
 }

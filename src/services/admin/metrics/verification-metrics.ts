@@ -11,13 +11,13 @@ export function* verificationFamilies({
   yield single(
     'pyralog_divergent_partitions',
     'gauge',
-    'Partitions whose replicas this broker has found to differ: see pyralog cluster verify',
+    'Partitions whose replicas this broker has found to differ; pyralog cluster verify has the details',
     divergentPartitions,
   );
   yield single(
     'pyralog_damaged_partitions',
     'gauge',
-    'Partitions without another replica in which the background scan has found damage',
+    'Partitions with only one replica, whose log the background scan has found damaged',
     damagedPartitions,
   );
   yield single(
