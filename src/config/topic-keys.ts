@@ -56,7 +56,7 @@ const rows: readonly Row[] = [
     '9',
     '[1,...,17]',
     'compression.lz4.level',
-    'Level used when the broker itself compresses with lz4.',
+    'No effect: the broker compresses with lz4 at only one level.',
   ],
   [
     'compression.type',
