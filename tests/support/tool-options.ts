@@ -25,22 +25,26 @@ export function readToolOptions(): readonly ToolOptions[] {
 
 const listed = (names: readonly string[]): string => names.map((name) => `\`--${name}\``).join(', ');
 
-/** A table for the manual. One-letter names of options are left out. */
+/** Names the tools, and has a table of those whose options differ from Kafka's. One-letter options are left out. */
 export function renderToolOptions(): string {
-  const rows = readToolOptions().map(({ called, ofKafka, ours }) => {
-    if (ours === null) return `| \`${called}\` | not supported | | | |`;
+  const tools = readToolOptions();
+  const rows = tools.flatMap(({ called, ofKafka, ours }) => {
+    if (ours === null) return `| \`${called}\` | | the whole subcommand | |`;
     const names = ofKafka.filter((name) => name.startsWith('--')).map((name) => name.slice(2));
     const refused = names.filter((name) => ours[name]?.refused !== undefined);
     const idle = names.filter((name) => /^Has no effect/.test(ours[name]?.describe ?? ''));
     const older = Object.keys(ours).filter((name) => name.length > 1 && !names.includes(name));
-    const working = names.length - refused.length - idle.length;
-    const count = working === names.length ? `all ${working}` : `${working} of ${names.length}`;
-    const cells = [names.length === 0 ? '–' : count, listed(idle), listed(refused), listed(older)];
-    return `| \`${called}\` | ${cells.join(' | ')} |`;
+    const cells = [idle, refused, older].map(listed);
+    return cells.join('') === '' ? [] : `| \`${called}\` | ${cells.join(' | ')} |`;
   });
+  const programs = new Set(tools.map(({ called }) => `\`${called.split(' ')[0]}\``));
   return [
-    '| Tool | Options that work | Accepted without effect | Rejected | Also accepted, for older scripts |',
-    '| --- | --- | --- | --- | --- |',
+    `Pyralog includes ${[...programs].sort().join(', ')}.`,
+    '',
+    'All their subcommands and options work, apart from [some differences](#differences-from-kafkas-tools) and these options:',
+    '',
+    '| Tool | Accepted without effect | Rejected | Also accepted, for older scripts |',
+    '| --- | --- | --- | --- |',
     ...rows,
   ].join('\n');
 }
