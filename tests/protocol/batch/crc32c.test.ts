@@ -1,4 +1,4 @@
-import { crc32c } from '../../../protocol/batch/crc32c';
+import { crc32, crc32c } from '../../../protocol/batch/crc32c';
 
 /** Computes the checksum bit by bit, as its definition says. */
 function slowly(bytes: Uint8Array, seed: number): number {
@@ -15,6 +15,11 @@ const bytes = Buffer.from(Array.from({ length: 3000 }, (_, at) => (at * 7 + (at 
 test('the checksum yields the standard check value of CRC-32C', () => {
   expect(crc32c(Buffer.from('123456789')).toString(16)).toBe('e3069283');
   expect(crc32c(Buffer.alloc(0))).toBe(0);
+});
+
+test('the checksum of gzip yields the standard check value of CRC-32', () => {
+  expect(crc32(Buffer.from('123456789')).toString(16)).toBe('cbf43926');
+  expect(crc32(Buffer.alloc(0))).toBe(0);
 });
 
 // From 256 bytes on, the native code is used.

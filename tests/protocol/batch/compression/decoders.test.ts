@@ -108,6 +108,16 @@ test.each([
   expect(decoders.decode(CompressionCode.snappy, block, 100)?.toString() ?? null).toBe(expected);
 });
 
+test('gzip is left to the fallback if any bit of its first four bytes or of its trailer differs', () => {
+  const whole = compress(CompressionCode.gzip, null, events(3));
+  for (const at of [0, 1, 2, 3, -8, -7, -6, -5, -4, -3, -2, -1])
+    for (let bit = 0; bit < 8; bit++) {
+      const bytes = Buffer.from(whole);
+      bytes[(at + bytes.length) % bytes.length]! ^= 1 << bit;
+      expect(decoders.decode(CompressionCode.gzip, bytes, CAPACITY_BYTES)).toBeNull();
+    }
+});
+
 test('a match in lz4 cannot reach into the block before it', () => {
   const first = compress(CompressionCode.lz4, null, Buffer.from('abcdefgh')).subarray(0, -4);
   const frame = Buffer.concat([first, Buffer.from([5, 0, 0, 0, 0x00, 4, 0, 0x10, 0x78]), Buffer.alloc(4)]);

@@ -1,9 +1,9 @@
-import { GZIP_STREAM } from '../../../../protocol/batch/compression/compression';
+import { DEFLATE_STREAM } from '../../../../protocol/batch/compression/compression';
 import { reusedStream } from '../../../../protocol/batch/compression/zlib-internals';
 import { ZSTD_STREAM } from '../../../../protocol/batch/compression/zstd';
 
 test(`Node ${process.version} passes the check for each codec that it has`, () => {
-  expect(reusedStream(GZIP_STREAM)).not.toBeNull();
+  expect(reusedStream(DEFLATE_STREAM)).not.toBeNull();
   expect(reusedStream(ZSTD_STREAM) !== null).toBe(process.versions.zstd !== undefined);
 });
 
@@ -27,9 +27,9 @@ test.each<[string, (stream: Stream) => unknown]>([
   ],
 ])('a Node that %s fails the check', (_, change) => {
   const create = (): object => {
-    const stream = GZIP_STREAM.create();
+    const stream = DEFLATE_STREAM.create();
     change(stream as Stream);
     return stream;
   };
-  expect(reusedStream({ ...GZIP_STREAM, create })).toBeNull();
+  expect(reusedStream({ ...DEFLATE_STREAM, create })).toBeNull();
 });
