@@ -493,6 +493,8 @@ const wideFetch = (partitions: number): Definition => ({
   name: `wide-${partitions}`,
   setup: 'one',
   load: ['wide-fetch', '--topic', `bench-wide-${partitions}`, '--partitions', String(partitions)],
+  // A turn of one second has only 250 records, so a single garbage collection would decide it.
+  seconds: 3,
   rows: [
     less(
       `8 consumers of ${partitions.toLocaleString('en-US')} mostly idle partitions: CPU time per delivered record`,
