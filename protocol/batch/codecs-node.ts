@@ -5,20 +5,19 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { markReleased } from '../../src/base/released';
-import { HEADER_SIZE_BYTES, sizeBytesOf } from './batch';
 import { CodecLoad } from './codec-load';
 import { CodecPool } from './codec-pool';
 import { ownCopyOf } from './codec-steps';
 import { CodecWorker, type OnResponse, type Program } from './codec-worker';
 import type { CodecDone, Codecs, ProducedBatch } from './codecs';
 import { codecsInTurns } from './codecs-in-turns';
-import type { CodecResponse, CodecTask } from './codecs-thread';
+import type { CodecTask } from './codecs-thread';
 import type { CompressionCode } from './compression/compression';
 import { CompressionError } from './compression/error';
 import { keepZstdLibrary } from './compression/zstd';
 import { embeddedFile } from './embedded-files';
 import { validateBatch } from './validate';
+import { resultsOf, ValidationTasks, validationTask } from './validation-tasks';
 import type { BatchResult } from './verdict';
 
 const LIMITS = {
@@ -26,12 +25,7 @@ const LIMITS = {
   hereSizeBytesMax: 256 << 10,
   /** Above the default of `max.message.bytes`, so that most batches never wait for the thread of large ones. */
   validatedHereSizeBytesMax: 2 << 20,
-  /** It takes 0.5 to 0.8 ms. A thread would add about as much CPU time as it saves the event loop. */
-  smallRequestSizeBytesMax: 48 << 10,
 };
-/** A larger request is divided among the threads. */
-const TASK_SIZE_BYTES = 128 << 10;
-const SHARED_SIZE_BYTES = 2 * TASK_SIZE_BYTES;
 const LARGE_IDLE_MS = 5000;
 /** Longer, because these threads hold little memory, and a new one has to compile its code again. */
 const POOL_IDLE_MS = 60_000;
@@ -60,12 +54,13 @@ export function nodeCodecs(file = path.join(__dirname, PROGRAM), pool = NO_POOL)
 class ThreadCodecs implements Codecs {
   readonly hereSizeBytesMax = LIMITS.hereSizeBytesMax;
   readonly validatedHereSizeBytesMax = LIMITS.validatedHereSizeBytesMax;
-  readonly smallRequestSizeBytesMax = LIMITS.smallRequestSizeBytesMax;
   readonly #load = new CodecLoad();
   readonly #nowMs: () => number;
   readonly #pool: CodecPool;
-  /** At most one for each task that the pool runs at a time. */
-  readonly #freeMemory: SharedArrayBuffer[] = [];
+  readonly #validations = new ValidationTasks(
+    () => (this.#pool.isReady ? this.#pool : this.#sparePool),
+    LIMITS.validatedHereSizeBytesMax,
+  );
   readonly #large: CodecWorker;
   /** The same thread, for work that must leave the event loop while the pool has none. */
   readonly #sparePool: CodecPool;
@@ -130,43 +125,7 @@ class ThreadCodecs implements Codecs {
   }
 
   validateAhead(batches: readonly ProducedBatch[], done: (results: (BatchResult | null)[]) => void): void {
-    const pool = this.#pool.isReady ? this.#pool : this.#sparePool;
-    const groups = groupsOf(batches);
-    const results: (BatchResult | null)[][] = [];
-    let leftCount = groups.length;
-    groups.forEach((group, at) => {
-      let joined: Buffer;
-      pool.submit(
-        () => {
-          joined = this.#join(group);
-          return validationTask(group, joined, this.validatedHereSizeBytesMax);
-        },
-        (_, response) => {
-          if (joined.buffer instanceof SharedArrayBuffer) {
-            markReleased(joined);
-            this.#freeMemory.push(joined.buffer);
-          }
-          results[at] = resultsOf(group, response);
-          if (--leftCount === 0) done(results.flat());
-        },
-      );
-    });
-  }
-
-  /** Reuses shared memory where the records fit: new memory costs page faults, and the thread frees it late. */
-  #join(batches: readonly ProducedBatch[]): Buffer {
-    const sizeBytes = batches.reduce((sum, { records }) => sum + records.length, 0);
-    const joined =
-      sizeBytes > SHARED_SIZE_BYTES
-        ? Buffer.allocUnsafeSlow(sizeBytes)
-        : Buffer.from(this.#freeMemory.pop() ?? new SharedArrayBuffer(SHARED_SIZE_BYTES), 0, sizeBytes);
-    let at = 0;
-    for (const { records } of batches) {
-      // `copy` and `set` move shared memory byte by byte.
-      if (records.length > 0) joined.fill(records, at, at + records.length);
-      at += records.length;
-    }
-    return joined;
+    this.#validations.add(batches, done);
   }
 
   validate(batch: ProducedBatch, done: (result: BatchResult) => void): void {
@@ -197,20 +156,6 @@ const movable = (bytes: Buffer): Uint8Array =>
     ? new Uint8Array(bytes)
     : bytes;
 
-function groupsOf(batches: readonly ProducedBatch[]): ProducedBatch[][] {
-  const groups: ProducedBatch[][] = [[]];
-  let sizeBytes = 0;
-  for (const batch of batches) {
-    if (sizeBytes >= TASK_SIZE_BYTES) {
-      groups.push([]);
-      sizeBytes = 0;
-    }
-    groups.at(-1)!.push(batch);
-    sizeBytes += batch.records.length;
-  }
-  return groups;
-}
-
 function copyInTurns(bytes: Buffer, done: (copy: Buffer) => void): void {
   const steps = ownCopyOf(bytes);
   const step = (): void => {
@@ -219,36 +164,4 @@ function copyInTurns(bytes: Buffer, done: (copy: Buffer) => void): void {
     else setImmediate(step);
   };
   setImmediate(step);
-}
-
-const validationTask = (
-  batches: readonly ProducedBatch[],
-  bytes: Buffer,
-  sizeBytesMax: number | null,
-): CodecTask => ({
-  kind: 'validate',
-  bytes,
-  sizeBytesMax,
-  batches: batches.map(({ records, config, nowMs, apiVersion }) => ({
-    sizeBytes: records.length,
-    config,
-    nowMs,
-    apiVersion,
-  })),
-});
-
-/** The thread validated copies, so this applies its changes of the headers to the batches. */
-function resultsOf(
-  batches: readonly ProducedBatch[],
-  response: CodecResponse | null,
-): (BatchResult | null)[] {
-  return batches.map(({ records }, at) => {
-    const result = response?.results?.[at] ?? null;
-    if (result === null || result.errorCode !== 0) return result;
-    const { batch } = result;
-    if (batch !== null && batch.length > HEADER_SIZE_BYTES) return { ...result, batch: bufferOf(batch) };
-    if (batch !== null) records.set(batch);
-    const sizeBytes = sizeBytesOf(records, 0);
-    return { ...result, batch: sizeBytes === records.length ? records : records.subarray(0, sizeBytes) };
-  });
 }

@@ -3,19 +3,25 @@ import { getPriority, platform, setPriority } from 'node:os';
 import { parentPort } from 'node:worker_threads';
 import { HEADER_SIZE_BYTES } from './batch';
 import { copyDecompressed } from './borrowed-records';
-import type { ProducedBatch } from './codecs';
 import { type CompressionCode, compress } from './compression/compression';
 import { CompressionError, type CompressionErrorCode } from './compression/error';
 import { garbageLimiter } from './garbage';
 import { validateBatch } from './validate';
 import { validateAhead } from './validate-ahead';
-import type { RefusedBatch, ValidBatch } from './verdict';
+import type { RefusedBatch, ValidateConfig, ValidBatch } from './verdict';
 
 interface ValidationTask {
   readonly kind: 'validate';
   /** The records of all batches, one after the other. */
   readonly bytes: Uint8Array;
-  readonly batches: readonly (Omit<ProducedBatch, 'records'> & { readonly sizeBytes: number })[];
+  /** `settings` may name another partition. */
+  readonly batches: readonly (readonly [
+    sizeBytes: number,
+    partitionName: string,
+    settings: ValidateConfig,
+    nowMs: number,
+    apiVersion: number,
+  ])[];
   /** See `validateAhead`. With null, every batch gets a result. */
   readonly sizeBytesMax: number | null;
 }
@@ -31,8 +37,15 @@ export type CodecTask =
     }
   | ValidationTask;
 
-/** `batch` is null if validation changed nothing, only the header if it changed that, or else the rebuilt batch. */
-type ThreadResult = RefusedBatch | (Omit<ValidBatch, 'batch'> & { readonly batch: Uint8Array | null }) | null;
+/**
+ * A number is the `offsetOfMaxTimestampDelta` of a valid batch that has not changed. `batch` is only the header if validation
+ * changed that, or else the rebuilt batch.
+ */
+type ThreadResult =
+  | number
+  | RefusedBatch
+  | (Omit<ValidBatch, 'batch'> & { readonly batch: Uint8Array })
+  | null;
 
 /** Has one of its fields. */
 export interface CodecResponse {
@@ -56,7 +69,8 @@ const limitGarbage = garbageLimiter('all');
 function validate(all: Buffer, { batches, sizeBytesMax }: ValidationTask, move: Move): ThreadResult[] {
   const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
   let end = 0;
-  return batches.map(({ sizeBytes, config, nowMs, apiVersion }) => {
+  return batches.map(([sizeBytes, partitionName, settings, nowMs, apiVersion]) => {
+    const config = { ...settings, partitionName };
     if (end > 0) limitGarbage();
     const records = all.subarray(end, end + sizeBytes);
     end += sizeBytes;
@@ -68,7 +82,9 @@ function validate(all: Buffer, { batches, sizeBytesMax }: ValidationTask, move: 
     if (result === null || result.errorCode !== 0) return result;
     if (result.batch.buffer !== all.buffer) return { ...result, batch: move(result.batch) };
     const newHeader = records.subarray(0, HEADER_SIZE_BYTES);
-    return { ...result, batch: newHeader.equals(header) ? null : move(newHeader) };
+    return newHeader.equals(header)
+      ? result.offsetOfMaxTimestampDelta
+      : { ...result, batch: move(newHeader) };
   });
 }
 

@@ -21,8 +21,6 @@ export interface CodecLimits {
   readonly hereSizeBytesMax: number;
   /** The same for `validate`. It is larger, because a producer waits for the result. */
   readonly validatedHereSizeBytesMax: number;
-  /** A request with at most this many bytes of zstd is validated by the caller under any load. Default: 0. */
-  readonly smallRequestSizeBytesMax?: number;
 }
 
 /** `done` is never called synchronously. Ownership of `bytes` and its whole ArrayBuffer passes to the codec. */

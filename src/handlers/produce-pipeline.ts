@@ -30,8 +30,6 @@ export type Validated = ReadonlyMap<Buffer, EarlyValidation> | null;
 const SMALL_SIZE_BYTES_MAX = 16 << 10;
 /** Against the frame's upper bound of 128 KiB for each block, which is twice the size of the blocks that franz-go writes. */
 const CHEAP_ZSTD_RATIO_MAX = 4;
-/** This many decompressed bytes take about as long as one compressed byte of ordinary records. */
-const ZSTD_BYTES_PER_COST = 128;
 
 /** Calls `append` when the batches are validated and the earlier requests are ordered: at once if no thread is involved. */
 export function pipelined<Response>(
@@ -100,8 +98,6 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
     }
   }
   if (sizeBytes <= codecs.hereSizeBytesMax && found.every(isCheap)) return null;
-  if (found.reduce((sum, each) => sum + costOf(each), 0) <= (codecs.smallRequestSizeBytesMax ?? 0))
-    return null;
   const mayQueue = sizeBytes > SMALL_SIZE_BYTES_MAX || connection.order.isPipelining;
   if (hasTimeQuota(context)) return null;
   if (!codecs.offloads(sizeBytes, mayQueue) && !found.some(isSlow)) return null;
@@ -120,25 +116,12 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
  */
 function isCheap({ partition, records }: Candidate): boolean {
   const code = compressionOf(records, 0);
-  if (!keepsCodec(partition, code)) return false;
+  const { compressionType } = partition.config!;
+  const isKept = compressionType === 'producer' || compressionCodeOf(compressionType) === code;
+  if (!isKept) return false;
   if (code !== CompressionCode.zstd) return code === CompressionCode.lz4 || code === CompressionCode.snappy;
   const frame = zstdFrameAt(records, HEADER_SIZE_BYTES);
   return frame?.end === records.length && frame.contentSizeBytesMax <= CHEAP_ZSTD_RATIO_MAX * records.length;
-}
-
-function keepsCodec({ config }: Partition, code: number): boolean {
-  const { compressionType } = config!;
-  return compressionType === 'producer' || compressionCodeOf(compressionType) === code;
-}
-
-/** The size of a batch, or more if it expands so much that this decides how long it takes. Infinite for gzip and recompression. */
-function costOf({ partition, records }: Candidate): number {
-  const code = compressionOf(records, 0);
-  if (code === CompressionCode.gzip || !keepsCodec(partition, code)) return Number.POSITIVE_INFINITY;
-  if (code !== CompressionCode.zstd) return records.length;
-  const frame = zstdFrameAt(records, HEADER_SIZE_BYTES);
-  if (frame?.end !== records.length) return Number.POSITIVE_INFINITY;
-  return Math.max(records.length, frame.contentSizeBytesMax / ZSTD_BYTES_PER_COST);
 }
 
 /** One such batch can take hundreds of milliseconds to recompress, so it leaves the event loop under any load. */

@@ -214,6 +214,8 @@ describe('the pool', () => {
     nowMs: NOW_MS,
     apiVersion: 13,
   });
+  /** It is too large to share a task. */
+  const wholeTask = () => produced(randomBytes(140_000));
   const ahead = (batches: readonly ProducedBatch[]) =>
     new Promise<(BatchResult | null)[]>((resolve) => codecs.validateAhead(batches, resolve));
 
@@ -269,6 +271,46 @@ describe('the pool', () => {
     expect(threads).toHaveLength(2);
   });
 
+  test('the requests of a turn share a task unless they may be recompressed, and each gets its own results', async () => {
+    await start();
+    const posted = jest.spyOn(threads[0]!, 'postMessage');
+    const compacted = (partitionName: string) => ({
+      ...produced(text.subarray(0, 100)),
+      config: { ...defaults, isCompacted: true, partitionName },
+    });
+    const stamped = produced(text.subarray(0, 300), validations['a batch that gets its time here']);
+    const requests = [
+      [produced(text.subarray(0, 200)), compacted('keys-0'), compacted('keys-1')],
+      [produced(text.subarray(0, 400), validations['a batch for another codec'])],
+      [produced(text.subarray(0, 500), validations['a batch from tomorrow'])],
+      [stamped, { ...produced(text.subarray(0, 600)), config: { ...defaults, allowsGaps: true } }],
+    ];
+    const expected = requests.map((batches) =>
+      batches.map(({ records, config }) => validateBatch(Buffer.from(records), config, NOW_MS, 13)),
+    );
+    expect(await Promise.all(requests.map(ahead))).toEqual(expected);
+    expect(posted.mock.calls.map(([task]) => task.batches.length)).toEqual([1, 6]);
+  });
+
+  test('the result of an unchanged batch has its producer and the position of its latest record', async () => {
+    await start();
+    const records = buildBatch({
+      records: [1, 0, 2].map((ageMs) => ({
+        timestamp: NOW_MS - ageMs,
+        key: null,
+        value: text.subarray(0, 9),
+      })),
+      compression: gzip,
+      producerId: 7,
+      producerEpoch: 3,
+      baseSequence: 11,
+      isTransactional: true,
+    });
+    const [result] = await ahead([{ ...produced(text), records: Buffer.concat([records, Buffer.alloc(3)]) }]);
+    expect(result).toEqual(validateBatch(records, defaults, NOW_MS, 13));
+    expect(result).toMatchObject({ offsetOfMaxTimestampDelta: 1, producerId: 7, isTransactional: true });
+  });
+
   testIf(isLinux)('a thread lowers its own priority, and not that of the event loop', async () => {
     const before = getPriority();
     const known = readdirSync('/proc/self/task');
@@ -280,7 +322,7 @@ describe('the pool', () => {
 
   test('work that may not queue stays inline while the threads have a backlog', async () => {
     await start();
-    const backlog = Promise.all([ahead([produced(text)]), ahead([produced(text)])]);
+    const backlog = Promise.all([ahead([wholeTask()]), ahead([wholeTask()])]);
     expect([codecs.offloads(10_000, false), codecs.offloads(10_000, true)]).toEqual([false, true]);
     await backlog;
     expect(codecs.offloads(10_000, false)).toBe(true);
@@ -301,7 +343,7 @@ describe('the pool', () => {
 
   test('when a thread dies, its batches are left to the caller, and the queued ones get a new thread', async () => {
     await start();
-    const batch = produced(text);
+    const batch = wholeTask();
     void threads[0]!.terminate();
     const results = await Promise.all(Array.from({ length: 20 }, () => ahead([batch])));
     expect(results).toContainEqual([null]);

@@ -128,21 +128,6 @@ test.each([
   expect([tasks.length, client.frames.length]).toEqual([count, 1 - count]);
 });
 
-test.each([
-  ['small gzip', 'producer', gzip, noise(4000), 1],
-  ['small zstd to recompress', 'gzip', zstd, noise(4000), 1],
-  ['small zstd', 'zstd', zstd, noise(4000).padEnd(100_000), 0],
-  ['larger zstd', 'zstd', zstd, noise(7000), 1],
-  ['small zstd that expands a lot', 'zstd', zstd, noise(4000).padEnd(1_000_000), 1],
-])('a request is handed over only if that pays: %s', async (_, type, compression, value, count) => {
-  await createTopic(broker, 't', { configs: { 'compression.type': type } });
-  const tasks = pauseThreads();
-  Object.assign(broker.broker.services.host.codecs, { smallRequestSizeBytesMax: 6000 });
-  send(batch([value], { compression }));
-  await elapse(broker.world, 100);
-  expect([tasks.length, client.frames.length]).toEqual([count, 1 - count]);
-});
-
 test.each([-1, 0])(
   'a request of another API waits for a Produce with acks=%d that is being validated',
   async (acks) => {
