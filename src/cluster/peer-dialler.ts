@@ -99,6 +99,10 @@ export class PeerDialler {
     return this.#failures > 0;
   }
 
+  get isClosed(): boolean {
+    return this.#state.name === 'closed';
+  }
+
   /** The last attempt was refused, so no process listens at the address. */
   get isRefused(): boolean {
     return this.#isRefused;
@@ -181,6 +185,7 @@ export class PeerDialler {
     link.sayFarewell();
     this.route?.stop()?.close();
     this.#enter({ name: 'idle' });
+    // A link that ends in silence has lasted as long as the limit, which already spaces the attempts.
     this.#dialLater('overdue');
   }
 
@@ -218,7 +223,7 @@ export class PeerDialler {
   #dial(): void {
     this.#enter({ name: 'idle' });
     const address = this.#owner.address.next(this.#owner.incomingHello() !== undefined);
-    if (address === null || this.#state.name === 'closed') return;
+    if (address === null || this.isClosed) return;
     this.#use(this.#newLink({ ...address, timeoutMs: this.#timeoutMs }));
   }
 

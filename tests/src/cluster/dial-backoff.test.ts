@@ -1,4 +1,4 @@
-import { addressOf, Cluster, type NodeOptions } from './rig';
+import { addressOf, Cluster, LinkedNode, type NodeOptions } from './rig';
 
 function timeToContactMs(cluster: Cluster): number {
   let elapsedMs = 0;
@@ -47,6 +47,20 @@ test('a bootstrap server is found once, although look-ups take longer than the f
   cluster.nodes[0]!.links.seek(addressOf(1), 9092, (nodeId) => found.push(nodeId));
   cluster.advance(30_000);
   expect(found).toEqual([1]);
+});
+
+test('a named node that accepts links but cannot open its own is dialled again soon after each silence', () => {
+  const cluster = new Cluster(1, []);
+  const one = new LinkedNode(cluster, 1, () => ({}));
+  const two = new LinkedNode(cluster, 2, () => ({}), 'two.test');
+  two.links.setAddress(1, 'absent.test', 9092);
+  one.links.setAddress(2, two.address, 9092);
+  cluster.advance(5_000);
+  const { calls } = jest.spyOn(cluster.world.network, 'connect').mock;
+  cluster.advance(10_000);
+  const perSecond = calls.filter(([{ address }]) => address === two.address).length / 10;
+  expect(perSecond).toBeGreaterThanOrEqual(2);
+  expect(perSecond).toBeLessThanOrEqual(4);
 });
 
 test.each<[string, NodeOptions, number, number]>([

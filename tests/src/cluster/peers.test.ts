@@ -515,6 +515,23 @@ test('a request in flight does not time out after the links are closed', () => {
   expect(outcomes).toEqual([]);
 });
 
+test('a doubt about a silent node has no effect after the links are closed', () => {
+  const cluster = new Cluster(4, [1, 2]);
+  const [one, two] = cluster.nodes;
+  cluster.advance(100);
+  // After this misjudgement, only a doubt ends a silence of 350 ms.
+  freeze(one!, 400);
+  cluster.advance(900);
+  freeze(one!, 400);
+  cluster.advance(350);
+  expect(two!.links.peer(1)!.isHeard).toBe(true);
+  two!.news();
+  two!.links.doubt(1);
+  two!.links.close();
+  cluster.advance(1_000);
+  expect(two!.news()).toEqual([]);
+});
+
 test('the Raft messages of one turn leave before the next turn, even behind another frame', () => {
   const cluster = new Cluster(1, [1, 2]);
   const [one, two] = cluster.nodes as [LinkedNode, LinkedNode];
