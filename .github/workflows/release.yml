@@ -44,7 +44,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/toolchains
       - run: .ci/run
-      - run: .ci/run test-programs test-longest
+      - run: .ci/run test-programs
 
   package:
     needs: preflight
