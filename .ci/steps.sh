@@ -35,10 +35,12 @@ job tests
 step gate test 1200 jest 'npm test'
 step gate test-longest 1800 jest "npm run -s test:slow -- --testPathPatterns '$longest'"
 
-job slow-tests
-# Also fetches Kafka's jars, before two steps that run side by side need them.
+# It also fetches Kafka's jars. The clients and the differential test would both do so at once, so it must precede them.
+job clients-and-simulations
 step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
 overlap configs first-steps
+
+job slow-tests
 step gate test-slow 1800 jest "npm run -s test:slow -- --testPathIgnorePatterns '$of_programs|$longest|$worst'"
 step gate first-steps 300 suites 'npm run -s compat -- tutorials first-steps'
 
@@ -195,10 +197,10 @@ product=("${everywhere[@]}" test-slow test-longest)
 when 'protocol/' "${product[@]}" oracle fuzz differential cost
 when 'storage/' "${product[@]}" sim-storage sim-general chaos-storage fsync upgrade cost
 when 'raft/|src/(partition|cluster|metadata)/' "${product[@]}" sim-{raft,partition,links,general,brokers,moves,liveness,space,operator} upgrade cost
-when 'src/(handlers|server)/' "${product[@]}" differential clients cost sim-pressure
-when 'src/(coordinator|share|replicated)/' "${product[@]}" differential clients sim-{general,brokers,transactions,shares} chaos-rivals cost
+when 'src/(handlers|server)/' "${product[@]}" configs differential clients cost sim-pressure
+when 'src/(coordinator|share|replicated)/' "${product[@]}" configs differential clients sim-{general,brokers,transactions,shares} chaos-rivals upgrade cost
 when 'src/config/' "${product[@]}" configs oracle differential-variables
-when 'src/(migration|data-dir)/' "${product[@]}" sim-copies sim-mirror moving
+when 'src/(migration|data-dir)/' "${product[@]}" sim-copies sim-mirror upgrade moving
 when 'src/(services|schema)/' "${product[@]}" sim-registry console-all
 when 'src/(test-controls|testkits)/' "${product[@]}" sim-controls live-clients testkit-{python,java,go} frameworks
 when 'src/cli/|docker/build/' "${product[@]}" test-programs package first-steps

@@ -16,6 +16,12 @@ step nightly/second fails 60 one false
 step release silent 60 jest true
 `;
 
+/** The steps of this repository, with commands that do nothing. */
+const REAL_STEPS = `${readFileSync('.ci/steps.sh', 'utf8')}
+for name in "\${!command_of[@]}"; do command_of[$name]=true counter_of[$name]=one; done`;
+/** `clients` and `differential` run side by side, and each would delete the jars that the other is fetching. */
+const JARS_FIRST = /\bconfigs\b.*\bclients\b/;
+
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'pyralog-ci-'));
@@ -81,6 +87,10 @@ function run(args: readonly string[], declared = STEPS) {
     expect(run([], declared).steps).toBe('quick sim last');
   });
 
+  test("on a new machine, Kafka's jars are fetched before two steps need them at once", () => {
+    expect(run(['--gate', 'clients-and-simulations'], REAL_STEPS).steps).toMatch(JARS_FIRST);
+  });
+
   describe('--changed', () => {
     const declared = `${STEPS}step gate other 60 one true\nwhen 'raft/|log/' signals\nwhen log/b other quick`;
     const git = (...args: string[]) =>
@@ -107,6 +117,7 @@ function run(args: readonly string[], declared = STEPS) {
     test.each([
       ['raft/a', 'signals'],
       ['log/b2', 'quick signals other'],
+      ['raft/größe', 'signals'],
       ['src/raft/a', 'quick other'],
     ])('a commit to %s runs %s', (path, steps) => {
       commit(path);
@@ -124,6 +135,24 @@ function run(args: readonly string[], declared = STEPS) {
     test('a file that has moved counts in both places', () => {
       git('mv', 'log', 'raft');
       expect(run(['--changed'], declared).steps).toBe('quick signals other');
+    });
+
+    test('a file that was deleted counts', () => {
+      rmSync(join(folder, 'log/b'));
+      expect(run(['--changed'], declared).steps).toBe('quick signals other');
+    });
+
+    test.each(['src/data-dir/a', 'src/coordinator/a', 'src/metadata/a', 'storage/a'])(
+      '%s may change what is stored, so the upgrade runs',
+      (path) => {
+        write(path);
+        expect(run(['--changed'], REAL_STEPS).steps.split(' ')).toContain('upgrade');
+      },
+    );
+
+    test.each(['src/handlers/a', 'src/coordinator/a'])("for %s, Kafka's jars are fetched first", (path) => {
+      write(path);
+      expect(run(['--changed'], REAL_STEPS).steps).toMatch(JARS_FIRST);
     });
 
     test('without a change it fails, since it would check nothing', () => {
