@@ -5,10 +5,13 @@ import { Reader } from '../../../src/client/consume/reader';
 import { type ConsumeLoad, consumeLoad } from '../../../src/client/perf/consume-load';
 import { produceLoad } from '../../../src/client/perf/produce-load';
 import { Producer } from '../../../src/client/produce/producer';
+import { useFastClock } from '../../support/fast-clock';
 import { scriptedBroker } from '../../support/scripted-broker';
 import { closeLogs, type Log, record, serveLogs } from './scripted-logs';
 
 type State = 'led' | 'electing' | 'offline';
+
+useFastClock();
 
 const open: { close(): Promise<void> }[] = [];
 afterEach(async () => {

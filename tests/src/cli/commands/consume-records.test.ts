@@ -4,9 +4,11 @@ import { consumeCommand, runConsume } from '../../../../src/cli/commands/consume
 import { type Consuming, consumeRecords, Ending } from '../../../../src/cli/commands/consume-records';
 import type { Cluster } from '../../../../src/client/cluster';
 import { runCommand } from '../../../support/admin-broker';
+import { useFastClock } from '../../../support/fast-clock';
 import { waitUntil } from '../../../support/wait';
 import { closeLogs, type Log, serveLogs } from '../../client/scripted-logs';
 
+useFastClock();
 afterEach(closeLogs);
 
 const FROM_START: Consuming = {
@@ -295,7 +297,7 @@ async function interrupt(cluster: Cluster, options: string, isDue: () => boolean
     (all) => all.command('consume <topic...>', '', consumeCommand, (argv) => runConsume(argv as never)),
     `consume t ${options} -b 127.0.0.1:${port}`.split(' '),
   );
-  await waitUntil('the moment for the signal', isDue);
+  await waitUntil('the moment for the signal', isDue, { intervalMs: 0 });
   (process as EventEmitter).emit('SIGTERM', 'SIGTERM', 15);
   return output;
 }

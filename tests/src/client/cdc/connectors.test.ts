@@ -3,8 +3,11 @@ import { type ConnectOptions, readConnect } from '../../../../src/client/cdc/con
 import { unhealthyConnectorLines } from '../../../../src/client/status/explain-connect';
 import { Input } from '../../../../src/services/console/server/input';
 import { calls } from '../../../../src/services/console/server/routes';
+import { useFastClock } from '../../../support/fast-clock';
 import { SimulatedConsole } from '../../services/console/server/simulated-console';
 import { closeLogs, type Log, type LogOptions, record, serveLogs } from '../scripted-logs';
+
+useFastClock();
 
 test('a worker counts as gone only for a client that sees all groups', async () => {
   const simulated = await new SimulatedConsole(1).start();

@@ -13,6 +13,7 @@ import { Cluster } from '../../../../src/client/cluster';
 import { assignRanges, GroupMember } from '../../../../src/client/consume/group-member';
 import { ManagedConsumer } from '../../../../src/client/consume/managed-consumer';
 import { Broker } from '../../../../src/embedded';
+import { useFastClock } from '../../../support/fast-clock';
 import { waitUntil } from '../../../support/wait';
 import { closeLogs, serveLogs } from '../scripted-logs';
 
@@ -43,6 +44,7 @@ test('range assignor: members that subscribe to a topic share it, the first ones
 });
 
 describe('with a coordinator that cannot store assignments', () => {
+  useFastClock();
   afterEach(closeLogs);
 
   test('a member pauses between its joins, and reports the cause after the timeout', async () => {
@@ -58,7 +60,7 @@ describe('with a coordinator that cannot store assignments', () => {
     const errors: Record<string, number> = { SyncGroup: ErrorCode.REBALANCE_IN_PROGRESS };
     const { cluster, groupEvents } = await serveLogs({ t: [[]] }, { errors, timeoutMs: 3_000 });
     const joining = new GroupMember(cluster, 'g', ['t']).join();
-    await Promise.race([joining, waitUntil('ten joins', () => groupEvents.length >= 10)]);
+    await Promise.race([joining, waitUntil('ten joins', () => groupEvents.length >= 10, { intervalMs: 0 })]);
     errors.SyncGroup = ErrorCode.NONE;
     expect(await joining).toEqual([{ topic: 't', partitions: [0] }]);
   });
@@ -67,7 +69,7 @@ describe('with a coordinator that cannot store assignments', () => {
     const errors: Record<string, number> = { SyncGroup: ErrorCode.COORDINATOR_NOT_AVAILABLE };
     const { cluster, groupEvents } = await serveLogs({ t: [[]] }, { errors });
     const joining = new GroupMember(cluster, 'g', ['t']).join();
-    await waitUntil('the second join', () => groupEvents.length > 1);
+    await waitUntil('the second join', () => groupEvents.length > 1, { intervalMs: 0 });
     errors.SyncGroup = ErrorCode.NONE;
     expect(await joining).toEqual([{ topic: 't', partitions: [0] }]);
   });

@@ -1,7 +1,10 @@
 import { ErrorCode } from '../../../../protocol';
 import { ManagedConsumer } from '../../../../src/client/consume/managed-consumer';
+import { useFastClock } from '../../../support/fast-clock';
 import { waitUntil } from '../../../support/wait';
 import { closeLogs, type Log, serveLogs } from '../scripted-logs';
+
+useFastClock();
 
 const consumers: ManagedConsumer[] = [];
 afterEach(async () => {
@@ -32,6 +35,7 @@ async function startConsumer(way: 'subscription' | 'assignment', committed: numb
     return waitUntil(
       'more requests',
       () => requests.slice(from).filter((one) => one.startsWith(api)).length >= count,
+      { intervalMs: 0 },
     );
   };
   return { awaitRequests, consumer, errors, logs, snapshot };
