@@ -34,11 +34,8 @@ export function valueError(
     if (text === null) return `${written} needs a value`;
     if (Array.isArray(value) && !option.isList) return `${written} is specified more than once`;
     if (option.type !== 'number') continue;
-    if (text.trim() === '') {
-      // yargs reads it as 0. An unset shell variable may thus choose a free port, but not partition 0.
-      if (!/(?:^|-)port$/.test(option.name)) return `${written} needs a value`;
-      warn(`${written} has an empty value, which is read as 0`);
-    }
+    // An unset shell variable thus chooses a free port or partition 0, which some scripts intend.
+    if (text.trim() === '' && value === 0) warn(`${written} has an empty value, which is read as 0`);
     const numbers: readonly unknown[] = Array.isArray(value) ? value : [value];
     if (fractions.includes(option.name)) {
       if (numbers.some(Number.isNaN)) return `${written} ${text}: expected a number`;

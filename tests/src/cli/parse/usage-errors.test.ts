@@ -11,7 +11,6 @@ const outline = outlineOf('pyralog', '', (all) =>
         create
           .positional('name', { type: 'string' })
           .options({ partitions: { alias: 'p', type: 'number' }, config: { type: 'string', array: true } })
-          .options({ port: { type: 'number' }, 'admin-port': { type: 'number' } })
           .option('timestamp', { type: 'number' })
           .option('link', { type: 'number', array: true, nargs: 2 })
           .option('probability', { type: 'number' })
@@ -36,8 +35,6 @@ test.each<[string, Record<string, unknown>, string | null]>([
   ['--timestamp 1797985988679', { timestamp: 1_797_985_988_679 }, null],
   ['-p -1', { partitions: -1 }, null],
   ['-p', { partitions: -1 }, '-p needs a value'],
-  ['-p ', { partitions: 0 }, '-p needs a value'],
-  ['--partitions=', { partitions: 0 }, '--partitions needs a value'],
   ['-p --json', { partitions: -1, json: true }, '-p needs a value'],
   ['-b a -b b', { bootstrap: ['a', 'b'] }, '-b is specified more than once'],
   ['--config a=b --config c=d', { config: ['a=b', 'c=d'] }, null],
@@ -46,14 +43,12 @@ test.each<[string, Record<string, unknown>, string | null]>([
 });
 
 test.each([
-  ['--port=', ['--port has an empty value, which is read as 0']],
-  ['--admin-port ', ['--admin-port has an empty value, which is read as 0']],
-  ['--port 0', []],
+  ['--partitions=', ['--partitions has an empty value, which is read as 0']],
+  ['-p ', ['-p has an empty value, which is read as 0']],
+  ['-p 0', []],
 ])('"%s" is accepted with the warnings %j', (line, expected) => {
   const warnings: string[] = [];
-  expect(
-    valueError(outline, create(line), { port: 0, 'admin-port': 0 }, (one) => warnings.push(one)),
-  ).toBeNull();
+  expect(valueError(outline, create(line), { partitions: 0 }, (one) => warnings.push(one))).toBeNull();
   expect(warnings).toEqual(expected);
 });
 
