@@ -65,13 +65,18 @@ function isForAnotherImage(sources: ContainerSources): boolean {
   if (hasBitnamiFiles(sources)) return false;
   const hasMountedFile = sources.file(MOUNTED_FILE) !== null;
   if (!hasMountedFile && needsBitnami(sources)) return false;
-  // Read as Bitnami's, such a file has no leftover variable. Advertised listeners alone are Confluent's convention.
-  const isConfluentStyle = has(/^KAFKA_ADVERTISED_LISTENERS$/) && !has(LISTENERS);
+  // Read as Bitnami's, such a file has no leftover variable. Confluent's examples differ from it: they have only
+  // advertised listeners, and a replication factor without which that image cannot run a single broker.
+  const isConfluentStyle =
+    has(/^KAFKA_ADVERTISED_LISTENERS$/) && !has(LISTENERS) && has(/^KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR$/);
   if (suitsTwoImages(sources) && usesPrefix(sources) && hasOnlyOldNames(sources) && !isConfluentStyle)
     return false;
   const isComplete =
     has(/^(?:NODE_ROLE|(?:KAFKA_)?ZOOKEEPER_CONNECT)$/) && has(/^KAFKA_ADVERTISED_(?:LISTENERS|HOST_NAME)$/);
   if (hasMountedFile || isComplete) return true;
+  // No image runs without roles or ZooKeeper. Such a file was written for Pyralog, which has applied all its variables.
+  const hasMode = has(/^(?:NODE_ROLE|KAFKA_PROCESS_ROLES|(?:KAFKA_)?ZOOKEEPER_CONNECT)$/);
+  if (!hasMode && usesPrefix(sources) && hasOnlyOldNames(sources)) return false;
   return !has(BITNAMI_ESSENTIAL) && (has(PLAIN_ESSENTIAL) || has(OTHER_ESSENTIAL));
 }
 

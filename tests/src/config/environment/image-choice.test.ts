@@ -70,9 +70,16 @@ test.each([
   const variables = {
     KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
     KAFKA_ADVERTISED_LISTENERS: `${name}://kafka:9092`,
+    KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '1',
     KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP: `${name}:PLAINTEXT`,
   };
   expect(readEnvironment(sourcesOf(variables), null).dialect).toBe(dialect);
+});
+
+test('without roles or ZooKeeper, variables in both spellings apply', () => {
+  const variables = { KAFKA_LISTENERS: 'PLAINTEXT://:29092', KAFKA_CFG_NUM_PARTITIONS: '3' };
+  const { settings } = readEnvironment(sourcesOf(variables), null);
+  expect([settings.get('listeners'), settings.get('num.partitions')]).toEqual(['PLAINTEXT://:29092', '3']);
 });
 
 describe('a file for ZooKeeper without CFG in its essential settings', () => {
@@ -96,7 +103,8 @@ describe('a file for ZooKeeper without CFG in its essential settings', () => {
     [{ KAFKA_ADVERTISED_LISTENERS: '' }, 'bitnami'],
     [{ ...DERIVED, KAFKA_LISTENERS: 'SSL://:9092' }, 'bitnami'],
     [{ ...ALLOW, ...ONLY_PLAIN }, 'bitnami'],
-    [{}, 'confluent'],
+    [{}, 'bitnami'],
+    [{ KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '1' }, 'confluent'],
     [{ ...ONLY_PLAIN, KAFKA_LISTENERS: 'PLAINTEXT://:9092' }, 'confluent'],
     [DERIVED, 'confluent'],
     [{ ...DERIVED, ...ALLOW }, 'confluent'],
