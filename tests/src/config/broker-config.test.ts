@@ -215,10 +215,10 @@ test.each([
 });
 
 test.each([
-  ['controller.quorum.bootstrap.servers', 'one:9093'],
-  ['controller.quorum.voters', '1@one:9093'],
-  ['controller.quorum.voters', '1@one:9093,2@two:9093,3@three:9093'],
-])('without a file, a cluster with %s=%s gives topics up to three replicas', (key, value) => {
+  ['controller.quorum.bootstrap.servers', 'one:9093', false],
+  ['controller.quorum.voters', '1@one:9093', false],
+  ['controller.quorum.voters', '1@one:9093,2@two:9093,3@three:9093', true],
+])('without a file, %s=%s gives topics up to three replicas, and balances: %s', (key, value, balances) => {
   const overrides = new Map([
     [key, value],
     ['listeners', 'PLAINTEXT://:9092,CONTROLLER://:9093'],
@@ -226,5 +226,6 @@ test.each([
   ]);
   const config = loadBrokerConfig({ file: null, overrides }).config!;
   expect([config.int('default.replication.factor'), config.clampReplicationFactor]).toEqual([3, true]);
-  expect([config.int('transaction.state.log.min.isr'), config.bool('cluster.balance')]).toEqual([2, true]);
+  expect(config.int('transaction.state.log.min.isr')).toBe(2);
+  expect(config.bool('cluster.balance')).toBe(balances);
 });
