@@ -17,6 +17,8 @@ import { ResponseError } from '../errors';
 
 const TOPIC = '__transaction_state';
 const SUBJECT = 'Some transactions may be missing';
+/** Assumed if the user may not describe the topic. This many probes reach all partitions of any smaller count too. */
+const ASSUMED_PARTITION_COUNT = 1_000;
 
 export interface CoordinatorResults<T> {
   readonly results: readonly T[];
@@ -30,6 +32,8 @@ interface Standing {
   readonly epochs: ReadonlyMap<number, number>;
   /** The partitions that the broker leads and has loaded. */
   readonly loaded: ReadonlySet<number>;
+  /** The user may not describe the topic, so the partitions and their epochs are assumed. */
+  readonly isAssumed: boolean;
 }
 
 /**
@@ -67,6 +71,13 @@ function gapIn(spans: readonly (readonly [Standing, Standing])[]): ResponseError
   );
   const uncovered = uncoveredPartitions(latest.size, covered);
   if (uncovered.length === 0) return null;
+  // The topic may not even exist yet, so waiting is of no use.
+  if (spans.flat().some(({ isAssumed }) => isAssumed))
+    return new ResponseError(
+      ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      SUBJECT,
+      `a coordinator may be missing, and the user may not describe the topic ${TOPIC}`,
+    );
   return new ResponseError(ErrorCode.COORDINATOR_NOT_AVAILABLE, SUBJECT, uncoveredText(uncovered));
 }
 
@@ -75,25 +86,35 @@ async function standingOf(connection: ClientConnection, nodeId: number): Promise
     { request: MetadataRequest, response: MetadataResponse },
     { topics: [{ name: TOPIC }], allowAutoTopicCreation: false },
   );
-  const { errorCode, partitions } = topics[0]!;
-  if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+  const { errorCode, partitions: described } = topics[0]!;
+  const isAssumed = errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  if (!isAssumed && errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
     return new ResponseError(errorCode, SUBJECT, `cannot describe the topic ${TOPIC}`);
+  const assume = (_: unknown, partitionIndex: number) => ({
+    partitionIndex,
+    leaderEpoch: 0,
+    leaderId: nodeId,
+  });
+  const partitions = isAssumed ? Array.from({ length: ASSUMED_PARTITION_COUNT }, assume) : described;
   const epochs = new Map(partitions.map(({ leaderEpoch, partitionIndex }) => [partitionIndex, leaderEpoch]));
   const led = partitions.filter(({ leaderId }) => leaderId === nodeId).map((one) => one.partitionIndex);
   const loaded = new Set<number>();
-  if (led.length === 0) return { epochs, loaded };
   // Only a coordinator that has loaded the partition of an id can tell whether the id exists.
-  const { transactionStates } = await connection.send(
-    { request: DescribeTransactionsRequest, response: DescribeTransactionsResponse },
-    { transactionalIds: probeIds(led, partitions.length) },
-  );
-  for (const { errorCode: code, transactionalId } of transactionStates) {
-    if (code === ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
-      return new ResponseError(code, SUBJECT, 'the user may not describe all transactional ids');
-    if (code === ErrorCode.NONE || code === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND)
-      loaded.add(coordinatorPartition(transactionalId, partitions.length));
+  const ids = probeIds(led, partitions.length);
+  // The broker logs each denial, so the first id is sent alone.
+  for (const transactionalIds of [ids.slice(0, 1), ids.slice(1)].filter(({ length }) => length > 0)) {
+    const { transactionStates } = await connection.send(
+      { request: DescribeTransactionsRequest, response: DescribeTransactionsResponse },
+      { transactionalIds },
+    );
+    for (const { errorCode: code, transactionalId } of transactionStates) {
+      if (code === ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+        return new ResponseError(code, SUBJECT, 'the user may not describe all transactional ids');
+      if (code === ErrorCode.NONE || code === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND)
+        loaded.add(coordinatorPartition(transactionalId, partitions.length));
+    }
   }
-  return { epochs, loaded };
+  return { epochs, loaded, isAssumed };
 }
 
 /** One transactional id for each of the partitions. */

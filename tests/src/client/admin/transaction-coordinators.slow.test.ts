@@ -2,6 +2,7 @@ import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
 } from '../../../../protocol';
+import { createAcls } from '../../../../src/client/admin/acls';
 import { readCoordinators } from '../../../../src/client/admin/transaction-coordinators';
 import {
   describeProducers,
@@ -9,16 +10,17 @@ import {
   hangingAmong,
   listTransactions,
 } from '../../../../src/client/admin/transactions';
-import { openTransaction } from '../../../support/admin-broker';
+import { hangTransaction, openTransaction } from '../../../support/admin-broker';
 import { MovingCluster } from '../../../support/moving-cluster';
 import { clientOf } from '../../migration/common/source';
 
 const TOPIC = '__transaction_state';
 
 /** A healthy transaction that is open in `t`. Each partition of `__transaction_state` has one replica. */
-async function start(partitionCount: number) {
+async function start(partitionCount: number, config: Readonly<Record<string, string>> = {}) {
   const cluster = await MovingCluster.with([[1]], {
     config: {
+      ...config,
       // The record has the real time, which is ahead of the simulated one.
       'log.message.timestamp.after.max.ms': String(Number.MAX_SAFE_INTEGER),
       'transaction.state.log.num.partitions': String(partitionCount),
@@ -80,4 +82,26 @@ test.each([
 test('all partitions of a healthy cluster are covered', async () => {
   const { client, cluster } = await start(31);
   expect(await cluster.until(listTransactions(client))).toMatchObject([{ transactionalId: 'app' }]);
+});
+
+test('a user who may not describe the topic finds a hanging transaction, unless a coordinator is down', async () => {
+  const { client, cluster, moveTo } = await start(1, {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+    'transaction.partition.verification.enable': 'false',
+  });
+  await cluster.until(moveTo(5));
+  await cluster.until(hangTransaction(client, 'hanging', 't'));
+  const acl = { resourceType: 'TOPIC', name: TOPIC, patternType: 'LITERAL', host: '*' } as const;
+  await cluster.until(
+    createAcls(client, [{ ...acl, principal: 'User:*', operation: 'ALL', permission: 'DENY' }]),
+  );
+  await cluster.pass(1_000);
+  const producers = await cluster.until(describeProducers(client, [{ topic: 't', partition: 0 }]));
+  expect(await cluster.until(hangingAmong(client, producers))).toMatchObject([{ currentTxnStartOffset: 1 }]);
+  await cluster.stop(5);
+  await cluster.pass(15_000);
+  await expect(cluster.until(hangingAmong(client, producers))).rejects.toThrow(
+    'a coordinator may be missing',
+  );
 });
