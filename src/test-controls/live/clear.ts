@@ -61,7 +61,10 @@ export class Clearing {
     const isPristine = (topic: TopicImage): boolean => seedNames.has(topic.name) && this.#isPristine(topic);
     const links = watch.links.live();
     const hasClient = (name: string): boolean =>
-      used.some((topic) => topic.name === name) || links.some(({ namedTopics }) => namedTopics.has(name));
+      used.some((topic) => topic.name === name) ||
+      links.some(({ namedTopics }) => namedTopics.has(name)) ||
+      // An application may create its topics with a client that it closes again.
+      watch.consumers.hasAnyAfter(name);
     watch.setup.withdraw((name, isMarked) => !isMarked && !hasClient(name));
     const declared = watch.setup.topics;
     const stays = (topic: TopicImage): boolean =>

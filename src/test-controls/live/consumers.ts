@@ -34,6 +34,10 @@ interface Consumer {
   /** The API with which it joins. */
   readonly apiKey: number;
   readonly isOfSetup: boolean;
+  /** The name of the setup that has started it, or the consumer that it replaces; null if a test has. */
+  readonly setupName: string | null;
+  /** The topics that existed when it first joined, if that was before the first reset. */
+  readonly earlierTopics: ReadonlyMap<string, unknown> | null;
   isOfApplication: boolean;
   link: Link;
   memberId: string;
@@ -219,6 +223,16 @@ export class Consumers {
     return this.#running(groupId).some((one) => one.link.client === link.client);
   }
 
+  /** Whether a consumer of this setup is still running. */
+  hasAnyOf(name: string): boolean {
+    return this.#allRunning().some(({ setupName }) => setupName === name);
+  }
+
+  /** Whether a running consumer has started after this topic was created, and before the first reset. */
+  hasAnyAfter(topic: string): boolean {
+    return this.#allRunning().some(({ earlierTopics }) => earlierTopics?.has(topic));
+  }
+
   /** Whether this is a group of the application that had no offsets yet when the test began. */
   isLate(groupId: string): boolean {
     if (this.#resetCount === 0 || this.setup.isOpen || this.#groups.get(groupId)?.offsets.size !== 0)
@@ -254,6 +268,10 @@ export class Consumers {
 
   #isReplaced({ groupId, successor }: Consumer): boolean {
     return successor !== null && this.#running(groupId).includes(successor);
+  }
+
+  #allRunning(): Consumer[] {
+    return [...this.#groups.keys()].flatMap((groupId) => this.#running(groupId));
   }
 
   #running(groupId: string): Consumer[] {
@@ -306,12 +324,15 @@ export class Consumers {
     const leftOver = this.#missing().find(
       (one) => one.groupId === groupId && one.link.client === link.client,
     );
+    const isEarly = this.#resetCount === 0 && this.operations.brokers().length > 0;
     const consumer: Consumer = {
       groupId,
       test: leftOver?.test ?? this.setup.test,
       resetCount: leftOver?.resetCount ?? this.#resetCount,
       apiKey,
       isOfSetup,
+      setupName: former?.setupName ?? (isOfSetup ? this.setup.name : null),
+      earlierTopics: former?.earlierTopics ?? (isEarly ? this.operations.metadata.image.topicsByName : null),
       isOfApplication: isOfSetup || former !== undefined,
       link,
       memberId: '',

@@ -1,7 +1,7 @@
 /**
  * The rule that separates tests: what is created during a setup belongs to the application, and everything else to the
  * test that created it. The brokers start in a setup, and a test begins with `begin-test`. Until that is first used,
- * each `reset` or `restore` begins one. A setup declares its topics until it is released.
+ * each `reset` or `restore` begins one. A setup declares its topics until it is released and its consumers have stopped.
  */
 import type { MetadataImage, TopicImage } from '../../metadata/types';
 import type { ClientActivity } from '../../telemetry/client-activity';
@@ -25,7 +25,7 @@ interface Declaration {
 }
 
 export class Setup {
-  /** Oldest first. Those that are released are forgotten at the next reset. */
+  /** Oldest first. Those that have ended are forgotten at the next reset. */
   #declarations: Declaration[] = [];
   #name = '';
   /** The topics of other setups that a client has tried to create during this one. */
@@ -43,11 +43,20 @@ export class Setup {
   #atBeginning: MetadataImage | null = null;
   #connectingAtBeginning: readonly ClientActivity[] = [];
 
-  constructor(private readonly operations: Operations) {}
+  /** @param hasConsumers  Whether a consumer that a setup of this name has started is still running. */
+  constructor(
+    private readonly operations: Operations,
+    private readonly hasConsumers: (name: string) => boolean,
+  ) {}
+
+  /** That of the open setup, or else of the last one. */
+  get name(): string {
+    return this.#name;
+  }
 
   /** By name: the application's topics, each as its latest setup has declared it. */
   get topics(): ReadonlyMap<string, TopicImage> {
-    const current = this.#declarations.filter(({ isReleased }) => !isReleased);
+    const current = this.#declarations.filter((one) => !this.#hasEnded(one));
     return new Map(current.map(({ topic }) => [topic.name, topic]));
   }
 
@@ -85,10 +94,15 @@ export class Setup {
     for (const one of this.#declarations) one.isReleased ||= one.setup === name;
   }
 
-  /** Whether all setups that have declared this topic have been released since the last reset. */
+  /** Whether all setups that have declared this topic have ended since the last reset. */
   isReleased(name: string): boolean {
     const own = this.#declarations.filter(({ topic }) => topic.name === name);
-    return own.length > 0 && own.every(({ isReleased }) => isReleased);
+    return own.length > 0 && own.every((one) => this.#hasEnded(one));
+  }
+
+  /** The first of several blocks or classes may start an application that they all share. */
+  #hasEnded({ isReleased, setup }: Declaration): boolean {
+    return isReleased && !this.hasConsumers(setup!);
   }
 
   /** A setup also declares a topic that it would have created if another had not done so. */
@@ -152,7 +166,7 @@ export class Setup {
 
   beforeReset(hasFailed: boolean): void {
     this.#isAfterFailure = hasFailed;
-    this.#declarations = this.#declarations.filter(({ isReleased }) => !isReleased);
+    this.#declarations = this.#declarations.filter((one) => !this.#hasEnded(one));
     this.#firstIds ??= new Set(this.operations.metadata.image.topicsById.keys());
     if (hasFailed || !this.#marksTests) this.#test++;
   }

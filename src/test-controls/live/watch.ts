@@ -76,7 +76,7 @@ export class ClientWatch {
     this.members = new Members(this.links);
     this.keptTopics = new KeptTopics(operations, this.topicIds);
     this.inheritedSettings = new InheritedSettings(operations, this.keptTopics, warn);
-    this.setup = new Setup(operations);
+    this.setup = new Setup(operations, (name) => this.consumers.hasAnyOf(name));
     this.consumers = new Consumers(this.setup, this.links, operations, clears, warn);
     this.lateStarts = new LateStarts(operations);
   }

@@ -47,7 +47,7 @@ test('a declared topic returns after each pair of things that a test can do to i
 
 test.each([
   [true, true, [AS_CREATED, AS_CREATED, AS_CREATED]],
-  [true, false, ['gone', 'gone', AS_CREATED]],
+  [true, false, [AS_CREATED, 'gone', AS_CREATED]],
   [false, true, ['gone', 'gone', AS_CREATED]],
   [false, false, ['gone', 'gone', AS_CREATED]],
 ])(
@@ -104,6 +104,21 @@ test.each<[string, (client: Cluster) => Promise<unknown>]>([
   }),
 );
 
+test('without marks, a running consumer keeps the topics that are older than it', () =>
+  onSite(true, async (site) => {
+    const shapes = () => ['older', 'newer'].map((name) => shapeOf(site, name));
+    const app = site.connect();
+    await create(site, 'older');
+    await heartbeat(app);
+    await create(site, 'newer');
+    for (let round = 0; round < 2; round++) await site.controls.reset();
+    expect(shapes()).toEqual([AS_CREATED, 'gone']);
+    await app.close();
+    await site.pass(10);
+    await site.controls.reset();
+    expect(shapes()).toEqual(['gone', 'gone']);
+  }));
+
 describe('a setup that is released', () => {
   async function runBlock(site: ControlledSite, name: string, setUp: () => Promise<unknown>): Promise<void> {
     await site.controls.beginSetup({ name });
@@ -122,6 +137,19 @@ describe('a setup that is released', () => {
       await site.controls.releaseSetup('module');
       await site.controls.reset();
       expect(shapes()).toEqual([AS_CREATED, 'gone']);
+    }));
+
+  test('keeps its topics while a consumer that it has started is running', () =>
+    onSite(true, async (site) => {
+      const app = site.connect('app');
+      await runBlock(site, 'first', () => create(site, 'priced').then(() => heartbeat(app)));
+      await site.controls.releaseSetup('first');
+      await runBlock(site, 'second', () => heartbeat(site.connect('other'), { groupId: 'other' }));
+      expect(shapeOf(site, 'priced')).toBe(AS_CREATED);
+      await app.close();
+      await site.pass(10);
+      await site.controls.reset();
+      expect(shapeOf(site, 'priced')).toBe('gone');
     }));
 
   test('declares nothing if it was still open', () =>
