@@ -35,7 +35,7 @@ export type Show = (records: readonly ReadRecord[]) => Promise<boolean>;
 
 /** Limit for one poll, and therefore for the delay until a closed pipe is noticed. */
 const POLL_MS = 500;
-/** After an interrupt, the output and then the commit get this long, so that the command ends within two seconds. */
+/** After an interrupt, decoding and then the commit get this long, so that the command ends within two seconds. */
 const SHOW_GRACE_MS = 300;
 const CLOSE_GRACE_MS = 1_200;
 /** An outage that is already known gets no second timeout. */
@@ -162,7 +162,10 @@ export async function consumeRecords(
     while (!ending.isReached && !consumer.isAtEnd) {
       const polled = await ending.unlessStopped(() => retry.attempt(() => consumer.poll()));
       const records = ending.take(polled ?? []);
-      if (!(await ending.unlessStopped(() => show(records), SHOW_GRACE_MS))) break;
+      const showing = show(records);
+      const isShown = await ending.unlessStopped(() => showing, SHOW_GRACE_MS);
+      // The process waits for a slow reader of its output in any case, and what that reader gets must be committed.
+      if (!(isShown ?? (process.stdout.writableLength > 0 && (await showing)))) break;
       if (polled !== null) consumer.advance(records);
     }
   } finally {

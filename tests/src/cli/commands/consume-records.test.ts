@@ -332,3 +332,26 @@ test('a signal ends consume -e with 0 once it reads, as in earlier releases', as
   const { cluster, fetches } = await serveLogs({ t: [[1]] }, { recordsPerFetch: 0 });
   expect(await interrupt(cluster, '-e', () => fetches.length > 0)).toBe('');
 });
+
+test('records that a slow reader takes after a signal are committed', async () => {
+  const { cluster, groupEvents } = await serveLogs({ t: [[1, 2]] });
+  const ending = new Ending();
+  // The reader takes them only when the consumer has noticed that they are still waiting.
+  const show = (records: readonly unknown[]) =>
+    new Promise<boolean>((resolve) => {
+      if (records.length === 0) return resolve(true);
+      const get = (): number => {
+        resolve(true);
+        return 1;
+      };
+      Object.defineProperty(process.stdout, 'writableLength', { get, configurable: true });
+      ending.stop();
+    });
+  try {
+    await consumeRecords(cluster, { ...FROM_START, group: 'g' }, show, ending);
+  } finally {
+    Reflect.deleteProperty(process.stdout, 'writableLength');
+    ending.close();
+  }
+  expect(groupEvents.findLast((one) => one.startsWith('commit'))).toMatch(/2$/);
+});
