@@ -29,9 +29,14 @@ interface HealthArguments extends SecurityArguments {
   readonly json: boolean;
 }
 
-/** The caller may give the whole check little time. */
-const ADDRESS_TIMEOUT_MS = 1_000;
+/** The caller may give the whole check little time: a probe of Kubernetes has one second by default. */
+const ADDRESS_TIMEOUT_MS_MIN = 200;
+const ADDRESS_TIMEOUT_MS_MAX = 1_000;
 const NAME_SERVER_TIMEOUT_MS = 300;
+
+/** The advertised address gets twice the time in which the broker has just responded, within these limits. */
+export const addressTimeoutMs = (answerMs: number): number =>
+  Math.min(Math.max(Math.round(2 * answerMs), ADDRESS_TIMEOUT_MS_MIN), ADDRESS_TIMEOUT_MS_MAX);
 
 export function healthCommand(command: Argv): Argv {
   return withSecurityOptions(command)
@@ -102,7 +107,7 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
       problem = `${counted(leaderless, 'partition')} ${leaderless === 1 ? 'has' : 'have'} no leader`;
     const disk = await requestReport(cluster, null, 'disk', {});
     if (disk && disk.remedy !== 'space') problem = printable(disk.message);
-    addressProblem = await addressProblemOf(cluster, view);
+    addressProblem = await addressProblemOf(cluster, view, respondedMs - startMs);
   } catch (error) {
     if (error instanceof AuthenticationError) problem = error.words;
     else problem = error instanceof Error ? error.message : String(error);
@@ -138,8 +143,12 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
 }
 
 /** null also if the check fails, because it must not decide whether the broker is healthy. */
-async function addressProblemOf(cluster: Cluster, { brokers }: ClusterView): Promise<Problem | null> {
-  const timeoutMs = Math.min(cluster.timeoutMs, ADDRESS_TIMEOUT_MS);
+async function addressProblemOf(
+  cluster: Cluster,
+  { brokers }: ClusterView,
+  answerMs: number,
+): Promise<Problem | null> {
+  const timeoutMs = Math.min(cluster.timeoutMs, addressTimeoutMs(answerMs));
   try {
     const connection = await cluster.any();
     const wrong = await checkAdvertisedAddress(cluster, connection, brokers, timeoutMs, isQuickToResolve);

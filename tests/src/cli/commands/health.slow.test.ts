@@ -2,7 +2,7 @@ import { createSocket } from 'node:dgram';
 import { promises as dns } from 'node:dns';
 import { once } from 'node:events';
 import { Kafka, logLevel } from 'kafkajs';
-import { healthCommand, runHealth } from '../../../../src/cli/commands/health';
+import { addressTimeoutMs, healthCommand, runHealth } from '../../../../src/cli/commands/health';
 import { Broker } from '../../../../src/embedded';
 import { runCommand } from '../../../support/admin-broker';
 import { freePort } from '../../../support/ports';
@@ -89,3 +89,7 @@ test('health does not look up an advertised name while the name server is silent
     silent.close();
   }
 }, 60_000);
+
+test('a silent advertised address cannot use up a probe of one second, unless the broker is slow too', () => {
+  expect([20, 150, 5_000].map(addressTimeoutMs)).toEqual([200, 300, 1_000]);
+});
