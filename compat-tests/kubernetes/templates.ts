@@ -242,11 +242,12 @@ async function rendersUsersJob(): Promise<void> {
   const jobOf = async (values: object) => objectOf(await render({ ...secured(), ...values }), 'Job');
   const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [] };
   const placed = await jobOf({
-    podAnnotations: { mesh: 'off' },
+    podAnnotations: { sidecar: 'inject' },
+    sasl: { ...secured().sasl, jobAnnotations: { mesh: false } },
     affinity: { nodeAffinity, podAntiAffinity: {} },
   });
   const { metadata, spec } = placed.spec.template;
-  assert.deepEqual([metadata.annotations, spec.affinity], [{ mesh: 'off' }, { nodeAffinity }]);
+  assert.deepEqual([metadata.annotations, spec.affinity], [{ mesh: 'false' }, { nodeAffinity }]);
   const names = new Set<string>();
   for (const values of [
     {},
@@ -270,6 +271,8 @@ async function choosesHttpListener(): Promise<void> {
   assert.deepEqual(await settingsOf({ ...open, config: { 'http.security.listener': 'EXTERNAL' } }), [
     'http.security.listener=EXTERNAL',
   ]);
+  const secretConfig = { 'listener.name.external.plain.sasl.jaas.config': { name: 'outside', key: 'jaas' } };
+  assert.deepEqual(await settingsOf({ ...open, secretConfig }), ['registry.security.listener=CLIENT']);
 }
 
 /** With `--reuse-values`, the earlier file takes the place of today's values.yaml. */

@@ -56,6 +56,8 @@ sasl:
   existingSecret: ""
   # SCRAM users, such as `{ name: checkout, acls: [{ producer: true, topic: orders }] }`.
   users: []
+  # Annotations for the pod of the Job that adds these users, for example to keep a service mesh out of it.
+  jobAnnotations: {}
   # With false, everyone who can log in may do everything.
   authorizer: true
 

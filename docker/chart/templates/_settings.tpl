@@ -71,7 +71,9 @@ authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
 {{- end }}
 {{- if and .Values.external.enabled (not (has "http.security.listener" (keys .Values.config .Values.secretConfig))) }}
 {{- /* The HTTP ports serve clients inside the cluster, and would otherwise follow the external listener. */}}
-{{- if and .Values.sasl.existingSecret (hasPrefix "SASL" .Values.derived.protocols.client) }}
+{{- /* Users that only the external listener defines keep their access to the console. */}}
+{{- $hasOwnUsers := has "listener.name.external.plain.sasl.jaas.config" (keys .Values.config .Values.secretConfig) }}
+{{- if and .Values.sasl.existingSecret (hasPrefix "SASL" .Values.derived.protocols.client) (not $hasOwnUsers) }}
 http.security.listener: CLIENT
 {{- end }}
 {{- /* These also work with an older image, and if the console needs the passwords of the external listener. */}}

@@ -30,7 +30,7 @@ Only the first call does the work, so all templates see the same state of the ru
     {{- $_ := set $values $group $defaults -}}
   {{- end -}}
   {{- /* Kubernetes takes only text in these places, where YAML reads 9644 as a number and true as a Boolean. */ -}}
-  {{- $maps := list $values.podAnnotations $values.podLabels $values.commonLabels $values.nodeSelector $values.monitoring.labels $values.external.annotations $values.serviceAccount.annotations -}}
+  {{- $maps := list $values.podAnnotations $values.sasl.jobAnnotations $values.podLabels $values.commonLabels $values.nodeSelector $values.monitoring.labels $values.external.annotations $values.serviceAccount.annotations -}}
   {{- range $map := concat $maps ($values.extraEnvVars | default list) ($values.extraEnv | default list) | compact -}}
     {{- range $key, $value := $map -}}
       {{- if not (has (kindOf $value) (list "map" "invalid")) }}{{ $_ := set $map $key (include "pyralog.text" $value) }}{{ end -}}

@@ -7,7 +7,8 @@
 {{- end -}}
 metadata:
   labels: {{- merge (include "pyralog.usersSelector" . | fromYaml) .Values.podLabels (include "pyralog.labels" . | fromYaml) | toYaml | nindent 4 }}
-  {{- with .Values.podAnnotations }}
+  {{- /* Not podAnnotations: a sidecar that they inject would keep this Job from ever finishing. */}}
+  {{- with .Values.sasl.jobAnnotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
