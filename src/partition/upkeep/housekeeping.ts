@@ -105,6 +105,8 @@ export interface HousekeepingOptions extends SizeCapOptions {
   readonly initialDelayMs: number;
   /** See `MetadataLag`; the settings of the replicas may be outdated. A single broker has none. */
   readonly lag?: { readonly mayBeBehind: boolean } | null;
+  /** Whether a coordinator keeps its state in this topic. The size cap never shortens it. */
+  isInternal(topicName: string): boolean;
   isDiskFull(): boolean;
   /**
    * This broker or a peer has a full disk: checks run more often, and files are removed without delay. Peers count because
@@ -139,7 +141,7 @@ export class Housekeeping {
       now: () => momentOf(options.host),
       logOf: (replica, now) => {
         const log = cappedLogOf(replica, now);
-        return this.#mayDelete() ? log : { ...log, isEvictable: false };
+        return this.#mayDelete() && !options.isInternal(log.topic) ? log : { ...log, isEvictable: false };
       },
       moveStart: (replica, startOffset) => this.#moveStart(replica, startOffset, 'cap'),
       freeLater: (replica) => this.#freeLater(replica),

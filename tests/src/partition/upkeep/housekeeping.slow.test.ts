@@ -392,6 +392,7 @@ test('retention announces its work to a clock that skips time, and runs on reque
     initialDelayMs: dayMs,
     totalSizeBytesMax: () => -1,
     isByAge: () => false,
+    isInternal: () => false,
     isDiskFull: () => false,
     isSpaceAwaited: () => false,
     schedule: () => world.driver.schedule(),
