@@ -70,3 +70,18 @@ test.each([
     expect(world.lines.some((line) => line.includes('wrong list'))).toBe(isWrong);
   },
 );
+
+test('the scan includes the last entry of the state, here the marker of an abort', () => {
+  const world = new PartitionWorld();
+  const before = world.create(0, RANDOM_LOG_CONFIG);
+  world.append(before, textBatch('k=v', { producer: '7/0/0', isTransactional: true }));
+  world.append(before, endMarker(7, false), { origin: 'coordinator' });
+  world.restart();
+  const log = world.store.log({ topicId: TOPIC_ID, partition: 0 })!;
+  const state = decodeSavedState(log.savedState!.bytes);
+  const aborted = { producerId: 7, firstOffset: 0, lastOffset: 1, lastStableOffset: 2 };
+  state.producers.replaceTransactions({ aborted: [aborted, aborted], open: [] });
+  log.saveState(log.lastIndex, encodeSavedState(state));
+  const { producers } = world.create(0, RANDOM_LOG_CONFIG);
+  expect(producers.allTransactions()).toEqual({ aborted: [aborted], open: [] });
+});

@@ -123,6 +123,22 @@ test('a replica awaits repair if it is damaged, has left its group and is not de
   expect(states).toEqual([false, true, false, true, false]);
 });
 
+test.each([
+  [0, true],
+  [1, false],
+])('replicas that resume %i entries below their floor elect a leader: %s', (lackedCount, isElected) => {
+  const cluster = settled();
+  const { lastIndex, lastTerm } = cluster.replica(1).log;
+  for (const id of [2, 3]) {
+    const { membership } = cluster.replica(id);
+    membership.suspend();
+    membership.resume({ index: lastIndex + lackedCount, term: lastTerm }, lastTerm);
+  }
+  cluster.crash(1);
+  cluster.pass(3_000);
+  expect(cluster.leader() !== undefined).toBe(isElected);
+});
+
 test('a replica outside its group has no time of a last write', () => {
   const replica = settled().replica(2);
   replica.membership.leave();
