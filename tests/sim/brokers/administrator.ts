@@ -18,8 +18,11 @@ import { accept, SimulatedClient } from './client';
 import { LostError } from './connection';
 import { brokerIdsOf, type TopicPlan } from './plan';
 
+type Settings = Readonly<Record<string, string>>;
+
 const TIMEOUT_MS = 2_000;
 const TOPIC = 2;
+const BROKER = 4;
 const SET = 0;
 
 export class Administrator extends SimulatedClient {
@@ -191,16 +194,25 @@ export class Administrator extends SimulatedClient {
     }
   }
 
-  async #configure(resourceName: string, settings: Readonly<Record<string, string>>): Promise<void> {
+  configureBrokers(settings: Settings): Promise<void> {
+    return this.#alter(BROKER, '', settings);
+  }
+
+  #configure(topicName: string, settings: Settings): Promise<void> {
+    this.scene.ledger.configured(topicName, settings);
+    return this.#alter(TOPIC, topicName, settings);
+  }
+
+  async #alter(resourceType: number, resourceName: string, settings: Settings): Promise<void> {
+    const subject = resourceName || 'the cluster';
     const exchange = { request: IncrementalAlterConfigsRequest, response: IncrementalAlterConfigsResponse };
     const configs = Object.entries(settings).map(([name, value]) => ({ name, configOperation: SET, value }));
-    const resources = [{ resourceType: TOPIC, resourceName, configs }];
-    this.scene.ledger.configured(resourceName, settings);
+    const resources = [{ resourceType, resourceName, configs }];
     await this.insist(async () => {
       const response = await this.request(this.anyNode(), exchange, { resources, validateOnly: false });
-      accept(response.responses[0]!.errorCode, `IncrementalAlterConfigs of ${resourceName}`);
+      accept(response.responses[0]!.errorCode, `IncrementalAlterConfigs of ${subject}`);
     });
-    this.note(() => `${resourceName} has ${JSON.stringify(settings)}`);
+    this.note(() => `${subject} has ${JSON.stringify(settings)}`);
   }
 }
 

@@ -5,6 +5,10 @@ import { isSettled } from '../../../src/metadata/transitions';
 import type { MetadataImage } from '../../../src/metadata/types';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { SimulatedNode } from './node';
+import type { Scene } from './scene';
+import { CALM_MS_MAX } from './within';
+
+const POLL_MS = 20;
 
 const sorted = <V>(entries: Iterable<readonly [string | number, V]>) =>
   [...entries].sort(([one], [other]) => (one < other ? -1 : 1));
@@ -69,6 +73,9 @@ export function disagreement(nodes: readonly SimulatedNode[]): string | null {
   }
   return null;
 }
+
+export const awaitAgreement = (scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> =>
+  scene.demand('progress:', () => disagreement(nodes), CALM_MS_MAX, POLL_MS);
 
 /** Replicas that have applied the same entries must have the same producers. Returns null if they do. */
 export function producerDisagreement(nodes: readonly SimulatedNode[]): string | null {

@@ -25,7 +25,7 @@ const RAFT_KINDS: readonly RaftMessage['kind'][] = [
 ];
 
 /** Lasts for `durationMs`, but not beyond the storm. */
-const during = (scene: Scene, durationMs: number): Promise<boolean> =>
+export const during = (scene: Scene, durationMs: number): Promise<boolean> =>
   scene.until(() => scene.phase !== 'storm', durationMs, Math.min(POLL_MS, durationMs));
 
 const drawDurationMs = ({ world }: Scene): number => world.random.pick([5, 5, 20, 20, 100, 400, 3_000]);
@@ -172,6 +172,27 @@ function holdResponses(scene: Scene, node: SimulatedNode, isChosen: (name: strin
   // A broker that has stopped expects no callbacks.
   node.beforeStop.push(release);
   return () => scheduler.after(0, lifetime, release);
+}
+
+/** Holds a broker's requests of this name on their way to its peers. Returns the end of that. */
+export function holdPeerRequests(scene: Scene, node: SimulatedNode, name: string): () => void {
+  const peers = node.broker?.peers;
+  if (peers == null) return () => {};
+  const { lifetime } = node.machine.disk;
+  const request = peers.request.bind(peers);
+  const held: (() => void)[] = [];
+  let isHolding = true;
+  peers.request = (nodeId, topic, body, timeoutMs, done) => {
+    const send = (): void => request(nodeId, topic, body, timeoutMs, done);
+    if (isHolding && topic === name) held.push(send);
+    else send();
+  };
+  const release = (): void => {
+    isHolding = false;
+    for (const send of held.splice(0)) if (lifetime.alive) send();
+  };
+  node.beforeStop.push(release);
+  return () => scene.world.scheduler.after(0, lifetime, release);
 }
 
 /** Chooses the kind of one of the next messages, so that the kinds are held as often as they occur. */

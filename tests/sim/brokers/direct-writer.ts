@@ -14,7 +14,7 @@ export function targetOf(scene: Scene, { index, topicId, topicName }: TopicParti
   return { topicName, topicId, index, ledger: scene.ledger.partition(topicName, { topicId, index }) };
 }
 
-/** Sends one record with `acks=all` to a chosen broker. It has its own connection, so that it holds up no other write. */
+/** Sends one batch with `acks=all` to a chosen broker. It has its own connection, so that it holds up no other write. */
 export class DirectWriter extends Producer {
   constructor(
     scene: Scene,
@@ -24,11 +24,13 @@ export class DirectWriter extends Producer {
   }
 
   /** The ledger expects no record that was written while the operator may destroy it. */
-  async write(node: SimulatedNode, partition: TopicPartition, row: Partial<Row>) {
+  async write(node: SimulatedNode, partition: TopicPartition, ...rows: readonly Partial<Row>[]) {
     const target = targetOf(this.scene, partition);
-    const batch = this.batchOf(target, NO_PRODUCER, [
-      { key: null, sizeBytes: 0, isTombstone: false, ...row },
-    ]);
+    const batch = this.batchOf(
+      target,
+      NO_PRODUCER,
+      rows.map((row) => ({ key: null, sizeBytes: 0, isTombstone: false, ...row })),
+    );
     const sending = { versionMin: TOPIC_ID_VERSION, timeoutMs: this.timeoutMs };
     let outcome = LOST;
     try {

@@ -55,7 +55,10 @@ export const CONTENTION_FEATURES = [
   'parallelWrites',
 ] as const;
 
-export const FEATURES = [...BASIC_FEATURES, ...CONTENTION_FEATURES] as const;
+/** A size cap, the states of an earlier release, and a restored disk (operator-plan.ts). */
+export const OPERATOR_FEATURES = ['sizeCap', 'oldStates', 'rollbacks'] as const;
+
+export const FEATURES = [...BASIC_FEATURES, ...CONTENTION_FEATURES, ...OPERATOR_FEATURES] as const;
 export type Feature = (typeof FEATURES)[number];
 
 export const FEATURE_OF_FAULT: Readonly<Record<FaultKind, Feature>> = {
@@ -91,5 +94,7 @@ export const EVENTS = [
   'a broker with old metadata leads',
   'a broker with old metadata coordinates transactions',
   'a transaction commits while its topics change',
+  'a state of an earlier release is repaired',
+  'a follower lacks only the last compacted entry',
 ] as const;
 export type RareEvent = (typeof EVENTS)[number];

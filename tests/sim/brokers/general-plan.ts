@@ -7,6 +7,7 @@ import { actedOn } from './conditions';
 import { withContention } from './contention-plan';
 import { BASIC_FEATURES, CONTENTION_FEATURES, FEATURE_OF_FAULT, type Feature } from './features';
 import { chanceIn, drawFocus } from './focus';
+import { withOperator } from './operator-plan';
 import { drawPlan, FAULTS, type FaultKind, type Plan } from './plan';
 import { drawSharePlan } from './share-plan';
 
@@ -44,10 +45,12 @@ const DELETE_RETENTIONS = ['0', '300', '86400000'];
 const MIB = String(1 << 20);
 
 export function drawGeneralPlan(seed: number): Plan {
-  // A stream of its own, so that the choice is independent of the features.
-  const focus = drawFocus(new SeededRandom(seed).split().split());
-  if (focus === null) return drawMixedPlan(seed);
-  return drawPlanWith(seed, (feature) => chanceIn(focus, feature), true);
+  // A stream of its own, so that these choices are independent of the other features.
+  const random = new SeededRandom(seed).split().split();
+  const focus = drawFocus(random);
+  const plan =
+    focus === null ? drawMixedPlan(seed) : drawPlanWith(seed, (feature) => chanceIn(focus, feature), true);
+  return withOperator(plan, random);
 }
 
 /** The plan of a seed without a focus. */

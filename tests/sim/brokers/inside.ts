@@ -4,6 +4,7 @@
  */
 import { renderMembership } from '../../../raft';
 import type { RunningBroker } from '../../../src/broker/broker';
+import { isInternalTopicName } from '../../../src/metadata/topic-names';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { Partition } from '../../../src/partition/types';
 import { EntryKind } from '../../../storage';
@@ -23,10 +24,11 @@ export class InsideCheck {
   readonly #leaders = new Map<string, number>();
   /** By replica object, which lives as long as its process at most. */
   readonly #seen = new WeakMap<Partition, Seen>();
-  #earlyStep: string | null = null;
+  /** Found within an event of a broker, which must not be interrupted. */
+  #violation: string | null = null;
 
   look(nodes: readonly SimulatedNode[]): void {
-    check(this.#earlyStep === null, () => `atomic: ${this.#earlyStep}`);
+    check(this.#violation === null, () => this.#violation!);
     for (const { broker } of nodes) {
       if (broker === null) continue;
       for (const partition of broker.services.partitions.all()) this.#check(broker, partition);
@@ -44,6 +46,7 @@ export class InsideCheck {
     if (seen === undefined) {
       this.#seen.set(partition, { highWatermark, leaderEpoch });
       this.#watchPlacing(nodeId, partition as PartitionReplica);
+      if (isInternalTopicName(partition.topicName)) this.#watchDeletions(partition as PartitionReplica);
     } else {
       const words = (): string =>
         `${partition.topicName}-${partition.index} on node ${nodeId}: from ${startOffset} to ${highWatermark} of ${endOffset} in epoch ${leaderEpoch}, before to ${seen.highWatermark} in epoch ${seen.leaderEpoch}`;
@@ -66,9 +69,19 @@ export class InsideCheck {
       const { lastIndex } = replica.membership.node!;
       whenPlaced(() => {
         if (replica.log.placedIndex < lastIndex)
-          this.#earlyStep ??= `node ${nodeId} goes on before entry ${lastIndex} of ${replica.name} is in the order of its journal`;
+          this.#violation ??= `atomic: node ${nodeId} goes on before entry ${lastIndex} of ${replica.name} is in the order of its journal`;
         go();
       });
+    };
+  }
+
+  /** A coordinator misses deleted records only when it replays its log. */
+  #watchDeletions(replica: PartitionReplica): void {
+    const onDeleting = replica.onDeleting.bind(replica);
+    replica.onDeleting = (rule, endOffset) => {
+      if (rule === 'cap')
+        this.#violation ??= `log-start: the size cap has deleted ${replica.name} up to offset ${endOffset}`;
+      onDeleting(rule, endOffset);
     };
   }
 

@@ -76,7 +76,6 @@ export class PartitionLedger {
   readonly compacted = new Set<SentRecord>();
   /** By producer id: the last batch of each idempotent producer, if it was acknowledged. */
   readonly lastBatches = new Map<number, { readonly bytes: Buffer; readonly baseOffset: number }>();
-  isShortenedByRetention = false;
   /** Highest offset of a DeleteRecords request, or to which retention was seen to delete. */
   startOffsetRequested = 0;
   /** Highest offset of an answered DeleteRecords: nothing below may come back. */
@@ -105,6 +104,11 @@ export class PartitionLedger {
 
   recordAt(offset: number): SentRecord | undefined {
     return this.sent.get(this.values.get(offset) ?? this.promised.get(offset)?.value ?? '');
+  }
+
+  mayBeDeleted(offset: number): boolean {
+    if (offset < this.startOffsetRequested) return true;
+    return this.hasRetention && this.settings.retentionMsAt(offset) < Number.POSITIVE_INFINITY;
   }
 
   mayBeCompacted(offset: number): boolean {
@@ -204,7 +208,6 @@ export class PartitionLedger {
       const offset = this.startOffsetRequested;
       const record = this.recordAt(offset);
       const retentionMs = Math.max(this.cleanup.retentionMs, this.settings.retentionMsAt(offset));
-      this.isShortenedByRetention = true;
       check(
         record === undefined || clockMsMax - record.timestamp > retentionMs || this.mayBeCompacted(offset),
         () =>

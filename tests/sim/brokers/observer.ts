@@ -36,6 +36,7 @@ export class Observer {
         this.#seen.set(replica, { config, isReady, replicas, startOffset });
         if (seen === undefined) {
           this.#watchReads(replica);
+          this.#watchDeletions(replica);
           this.#watchReplication(replica, plan.nodeId);
           continue;
         }
@@ -66,8 +67,7 @@ export class Observer {
     const { coverage, ledger } = this.#scene;
     for (const isAborted of this.#cuts.splice(0))
       if (isAborted()) coverage.occurred('a copy is cut inside a transaction that aborts');
-    for (const { compacted, isShortenedByRetention, name } of ledger.partitions()) {
-      if (isShortenedByRetention) coverage.acted('retention', name);
+    for (const { compacted, name } of ledger.partitions()) {
       for (const { isTombstone, transaction } of compacted) {
         coverage.acted('compaction', name);
         if (transaction?.isAborted) coverage.occurred('compaction removes an aborted record');
@@ -102,6 +102,16 @@ export class Observer {
         }
         done(outcome);
       });
+    };
+  }
+
+  #watchDeletions(replica: PartitionReplica): void {
+    const { coverage } = this.#scene;
+    const onDeleting = replica.onDeleting.bind(replica);
+    replica.onDeleting = (rule, endOffset) => {
+      if (rule === 'time' || rule === 'size') coverage.acted('retention', replica.name);
+      if (rule === 'cap') coverage.acted('sizeCap', replica.name);
+      onDeleting(rule, endOffset);
     };
   }
 

@@ -3,11 +3,17 @@
  * has the newer metadata: a leader that commits a later record has heard from one of them. That is usually before the change is
  * acknowledged, because the acknowledgement waits for all brokers.
  */
+import { ResourceType } from '../../../src/config/config-entry';
+import { configsOf } from '../../../src/metadata/image';
 import type { MetadataImage } from '../../../src/metadata/types';
 import { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { PartitionLedger } from './ledger';
 import type { SimulatedNode } from './node';
 import type { Scene } from './scene';
+import { SIZE_CAP_KEY } from './size-cap';
+
+/** The size cap may delete from any topic what this setting may. */
+const CAPPED = { 'retention.bytes': '0' };
 
 export class SettingsWatch {
   readonly #images = new Map<SimulatedNode, MetadataImage>();
@@ -31,8 +37,11 @@ export class SettingsWatch {
       const image = node.broker?.services.metadata.image;
       if (image === undefined || image === this.#images.get(node)) continue;
       this.#images.set(node, image);
-      for (const { configs, id, name, partitions } of image.topicsById.values()) {
+      const isCapped = Number(configsOf(image, ResourceType.broker, '').get(SIZE_CAP_KEY)) >= 0;
+      for (const { configs: own, id, name, partitions } of image.topicsById.values()) {
         if (name.startsWith('_')) continue;
+        const configs = isCapped ? new Map([...own, ...Object.entries(CAPPED)]) : own;
+        if (isCapped) scene.ledger.configured(name, CAPPED);
         for (const { index } of partitions) {
           const ledger = scene.ledger.partition(name, { topicId: id, index });
           ledger.settings.saw(configs, image.endOffset);

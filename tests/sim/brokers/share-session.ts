@@ -223,15 +223,16 @@ export class ShareSession {
     this.client.note(
       () => `${deliveries.name}: ${JSON.stringify(batchesOf(verdicts))}: ${errorName(errorCode)}`,
     );
-    const { hasRetention, name, startOffsetRequested } = this.#ledger(index);
+    const ledger = this.#ledger(index);
     for (const { delivery, lockedUntilMs, rival, takenBy, type } of verdicts) {
       const { leaderEpoch, load, offset } = delivery;
-      const isStored = offset >= startOffsetRequested && !hasRetention;
-      if (rival !== null && rival === deliveries.rivalOf(delivery) && isStored) {
-        this.group.scene.coverage.acted('rivalShareMembers', name);
+      const isStored = !ledger.mayBeDeleted(offset);
+      if (rival !== null && rival === deliveries.rivalOf(delivery)) {
+        this.group.scene.coverage.acted('rivalShareMembers', ledger.name);
         check(
           errorCode !== ErrorCode.NONE ||
-            this.#ledger(index).mayBeCompacted(offset) ||
+            !isStored ||
+            ledger.mayBeCompacted(offset) ||
             load !== this.group.loadAt(this.at.nodeId, this.at.topicId, index),
           () =>
             `fenced: ${deliveries.name}: ${memberId} acknowledges ${offset}, which ${rival.to} has got since`,

@@ -18,6 +18,7 @@ import type { Scene } from './scene';
 import { SettingsWatch } from './settings-watch';
 import { ShareGroup } from './share-group';
 import { ShareMember } from './share-member';
+import { playSizeCap } from './size-cap';
 import { Storm } from './storm';
 import { StreamsMember } from './streams-member';
 import { Tenures } from './tenures';
@@ -158,6 +159,7 @@ export class Workload {
     if (scene.has('deleteRecords')) players.push(['deletions', () => keeper.playDeletions()]);
     if (scene.has('policyChanges')) players.push(['policies', () => keeper.playPolicies()]);
     if (scene.has('retention')) players.push(['retention', () => keeper.playRetention()]);
+    if (scene.has('sizeCap')) players.push(['size cap', () => playSizeCap(scene, this.nodes)]);
     for (const name of plan.hastyNames) {
       const administrator = new Administrator(scene, `hasty-${name}`);
       players.push([administrator.name, () => administrator.playHastily(name)]);

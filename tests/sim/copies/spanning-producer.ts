@@ -1,19 +1,17 @@
-/** A producer whose transaction is open while the cluster is copied. */
+/** A producer whose transaction is open while the cluster or a disk is copied or changed. */
 import type { Scene } from '../brokers/scene';
 import { TransactionalProducer } from '../brokers/transactional-producer';
 import { check } from '../violation';
 
-const NAME = 'spanning';
-
 export class SpanningProducer extends TransactionalProducer {
   #isOpen = false;
 
-  constructor(scene: Scene) {
-    super(scene, NAME, NAME);
+  constructor(scene: Scene, name = 'spanning') {
+    super(scene, name, name);
   }
 
   async open(): Promise<void> {
-    const group = { groupId: `of-${NAME}`, generationId: -1, memberId: '' };
+    const group = { groupId: `of-${this.transactionalId}`, generationId: -1, memberId: '' };
     const share = { topicName: this.scene.plan.topics[0]!.name, index: 0 };
     this.#isOpen = await this.attempt(async () => {
       await this.introduce();
@@ -23,8 +21,8 @@ export class SpanningProducer extends TransactionalProducer {
     });
   }
 
-  async finish(): Promise<void> {
-    await this.#maybeEnd(this.random.chance(0.7));
+  async finish(commitChance = 0.7): Promise<void> {
+    await this.#maybeEnd(this.random.chance(commitChance));
   }
 
   /** After a restore, a part of its transaction may be lost. */
