@@ -259,7 +259,8 @@ class Controls(ABC):
         transaction: str | None = None,
         disk: bool = False,
     ) -> str:
-        """Explains one subject, or else all client problems, groups, open transactions, rejected records and faults."""
+        """Explains one subject, or else all client problems, groups, open transactions, rejected records and
+        faults."""
         result = self._run("explain", group=group, topic=topic, transaction=transaction, disk=disk)
         return "\n".join(result["explanation"])
 
