@@ -22,8 +22,9 @@ interface Part {
 }
 
 export class ValidationTasks {
-  /** The parts that have arrived in this turn. */
+  /** The parts that have arrived in this turn and do not fill a task yet. */
   readonly #gathered: Part[] = [];
+  #gatheredSizeBytes = 0;
   /** At most one for each task that the pool runs at a time. */
   readonly #freeMemory: SharedArrayBuffer[] = [];
 
@@ -34,7 +35,7 @@ export class ValidationTasks {
   ) {}
 
   add(batches: readonly ProducedBatch[], done: (results: Results) => void): void {
-    const groups = groupsOf(batches, ({ records }) => records.length);
+    const groups = groupsOf(batches);
     const results: Results[] = [];
     let leftCount = groups.length;
     groups.forEach((group, at) => {
@@ -47,12 +48,20 @@ export class ValidationTasks {
       };
       // Recompression can take so long that other requests should not wait for it while a thread is free.
       if (sizeOf(part) >= TASK_SIZE_BYTES || group.some(mayBeRecompressed)) this.#submit([part]);
-      else if (this.#gathered.push(part) === 1) setImmediate(this.#submitGathered);
+      else this.#gather(part);
     });
   }
 
+  /** A full task does not wait for the end of the turn: the pool must know its backlog, or light clients would queue behind it. */
+  #gather(part: Part): void {
+    if (this.#gathered.push(part) === 1) setImmediate(this.#submitGathered);
+    this.#gatheredSizeBytes += sizeOf(part);
+    if (this.#gatheredSizeBytes >= TASK_SIZE_BYTES) this.#submitGathered();
+  }
+
   readonly #submitGathered = (): void => {
-    for (const parts of groupsOf(this.#gathered.splice(0), sizeOf)) this.#submit(parts);
+    this.#gatheredSizeBytes = 0;
+    if (this.#gathered.length > 0) this.#submit(this.#gathered.splice(0));
   };
 
   #submit(parts: readonly Part[]): void {
@@ -97,16 +106,16 @@ const sizeOf = ({ batches }: Pick<Part, 'batches'>): number =>
 const mayBeRecompressed = ({ config }: ProducedBatch): boolean => config.compression !== 'producer';
 
 /** A group ends as soon as it has the size of a task. */
-function groupsOf<Item>(items: readonly Item[], sizeBytesOfItem: (item: Item) => number): Item[][] {
-  const groups: Item[][] = [[]];
+function groupsOf(batches: readonly ProducedBatch[]): ProducedBatch[][] {
+  const groups: ProducedBatch[][] = [[]];
   let sizeBytes = 0;
-  for (const item of items) {
+  for (const batch of batches) {
     if (sizeBytes >= TASK_SIZE_BYTES) {
       groups.push([]);
       sizeBytes = 0;
     }
-    groups.at(-1)!.push(item);
-    sizeBytes += sizeBytesOfItem(item);
+    groups.at(-1)!.push(batch);
+    sizeBytes += batch.records.length;
   }
   return groups;
 }

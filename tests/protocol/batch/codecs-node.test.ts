@@ -328,6 +328,15 @@ describe('the pool', () => {
     expect(codecs.offloads(10_000, false)).toBe(true);
   });
 
+  test('small requests make a backlog in the turn in which they arrive', async () => {
+    await start();
+    const posted = jest.spyOn(threads[0]!, 'postMessage');
+    const backlog = Array.from({ length: 7 }, () => ahead([produced(randomBytes(50_000))]));
+    expect(codecs.offloads(10_000, false)).toBe(false);
+    expect(await Promise.all(backlog)).toMatchObject(Array(7).fill([{ errorCode: 0 }]));
+    expect(posted.mock.calls.slice(0, 2).map(([task]) => task.batches.length)).toEqual([3, 3]);
+  });
+
   test('a batch that expands too much is left to the caller, unchanged', async () => {
     await start();
     const expanding = {
