@@ -1,3 +1,4 @@
+import { constants, deflateRawSync } from 'node:zlib';
 import { CompressionCode, compress, decompress } from '../../../../protocol/batch/compression/compression';
 import { Decoders } from '../../../../protocol/batch/compression/decoders';
 import { CompressionError } from '../../../../protocol/batch/compression/error';
@@ -116,6 +117,20 @@ test('gzip is left to the fallback if any bit of its first four bytes or of its 
       bytes[(at + bytes.length) % bytes.length]! ^= 1 << bit;
       expect(decoders.decode(CompressionCode.gzip, bytes, CAPACITY_BYTES)).toBeNull();
     }
+});
+
+test('gzip with a correct trailer is left to the fallback unless its last block ends right before it', () => {
+  const plain = events(3);
+  const whole = compress(CompressionCode.gzip, null, plain);
+  const decode = (...contents: Buffer[]): Buffer | null => {
+    const bytes = Buffer.concat([whole.subarray(0, 10), ...contents, whole.subarray(-8)]);
+    return decoders.decode(CompressionCode.gzip, bytes, CAPACITY_BYTES);
+  };
+  const unfinished = deflateRawSync(plain, { finishFlush: constants.Z_SYNC_FLUSH });
+  const emptyLastBlock = Buffer.of(3, 0);
+  expect(decode(unfinished)).toBeNull();
+  expect(decode(unfinished, emptyLastBlock, Buffer.of(0))).toBeNull();
+  expect(decode(unfinished, emptyLastBlock)).toEqual(plain);
 });
 
 test('a match in lz4 cannot reach into the block before it', () => {
