@@ -70,6 +70,12 @@ export class HeldRecords {
     this.#heldSizeBytes = 0;
   }
 
+  /** Like `release`, but also gives up the memory. */
+  free(): void {
+    this.release();
+    this.#memory = null;
+  }
+
   #allocate(sizeBytes: number): Buffer {
     if (sizeBytes > HELD_SIZE_BYTES_MAX) return Buffer.allocUnsafe(sizeBytes);
     if (this.#memory === null || this.#memory.length < sizeBytes)

@@ -5,7 +5,7 @@
  */
 export * from './batch';
 export { type AbortedTransaction, BatchKinds } from './batch-kinds';
-export { copyDecompressed, decodersSizeBytes, HeldRecords } from './borrowed-records';
+export { borrowDecompressed, copyDecompressed, decodersSizeBytes, HeldRecords } from './borrowed-records';
 export { OFFLOADED_SIZE_BYTES_MIN } from './codec-load';
 export { compressSteps, copySteps, decompressPayloadSteps, decompressSteps, type Step } from './codec-steps';
 export type { Codecs, ProducedBatch } from './codecs';

@@ -2,6 +2,7 @@
  * Lets a long scan receive all its responses in the same memory. A new buffer for each costs a page fault every 4 KiB,
  * which took a third of a search's time and delayed producers.
  */
+import { HeldRecords } from '../../../../protocol/batch';
 import { markReleased } from '../../../base/released';
 
 /** Smaller buffers cost little, and may share their memory with others. */
@@ -9,6 +10,8 @@ const SIZE_BYTES_MIN = 64 * 1024;
 const SIZE_BYTES_MAX = 2 * 1024 * 1024;
 
 export class ResponseBuffers {
+  /** For the decompressed records of lent scans. It outlasts a Fetch, so it is charged as a part of its own, `held`. */
+  readonly records = new HeldRecords();
   readonly #inUse = new WeakSet<ArrayBufferLike>();
   #spare: ArrayBufferLike | null = null;
 

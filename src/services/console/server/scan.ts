@@ -5,6 +5,7 @@
 import { ErrorCode } from '../../../../protocol';
 import {
   baseOffsetOf,
+  borrowDecompressed,
   type CompressionCode,
   compressionOf,
   copyDecompressed,
@@ -80,6 +81,7 @@ export async function* scan(
     if (fetched === 'throttled') {
       const message = `Topic ${range.topic}, partition ${range.partition}: the quota of ${context.principal} is used up`;
       if (options.waitsForQuota !== true) throw new ConsoleError('busy', message);
+      freeHeldRecords(context);
       await context.pause(QUOTA_PAUSE_MS);
       continue;
     }
@@ -119,7 +121,7 @@ async function* scanBatch(
   meter: Meter,
 ): AsyncGenerator<StoredRecord> {
   const { bytes, kind } = batch;
-  const { isBackward, mayMatch, prefilter, showHidden } = options;
+  const { isBackward, isLent = false, mayMatch, prefilter, showHidden } = options;
   const [baseOffset, nextOffset] = [baseOffsetOf(bytes, 0), nextOffsetOf(bytes, 0)];
   const count = Math.max(0, Math.min(nextOffset, range.endOffset) - Math.max(baseOffset, range.startOffset));
   const isShown = showHidden || kind === 'record' || kind === 'open';
@@ -127,7 +129,8 @@ async function* scanBatch(
   else meter.records += Math.min(count, bytes.readInt32BE(HEADER_SIZE_BYTES - 4));
   const plain =
     isShown && compressionOf(bytes, 0) !== 0
-      ? await context.memory.retrying(() => decompressed(context, bytes, range))
+      ? ((await decompressedHere(context, bytes, isLent)) ??
+        (await context.memory.retrying(() => decompressedOnThread(context, bytes, range))))
       : null;
   meter.bytes += plain?.length ?? bytes.length;
   const heldMax = Math.min(HELD_RECORDS_MAX, 2 * Math.floor(context.memory.valuesMax / 32));
@@ -193,19 +196,34 @@ function nextCandidate(walk: Walk): 'found' | 'check' | 'end' {
   return 'check';
 }
 
-/** A large batch is decompressed on another thread. */
-async function decompressed(context: Context, batch: Buffer, range: Range): Promise<Buffer> {
+/** The records that the scan yields are views of the result. Null if the batch is large or damaged. */
+async function decompressedHere(context: Context, batch: Buffer, isLent: boolean): Promise<Buffer | null> {
+  const { broker, buffers, memory } = context;
+  const { hereSizeBytesMax } = broker.services.host.codecs;
+  // A lent scan no longer holds the large batch that may have come before this one.
+  if (isLent) memory.release('batch');
+  await memory.reserve(isLent ? 'held' : 'batch', hereSizeBytesMax);
+  const [code, payload] = [compressionOf(batch, 0), batch.subarray(HEADER_SIZE_BYTES)];
+  try {
+    if (!isLent) return copyDecompressed(code, payload, hereSizeBytesMax);
+    return buffers.records.hold(borrowDecompressed(code, payload, hereSizeBytesMax));
+  } catch {
+    // A large record may need all memory of the request. The thread reports the error again if it is not about the size.
+    if (isLent) freeHeldRecords(context);
+    return null;
+  }
+}
+
+function freeHeldRecords({ buffers, memory }: Context): void {
+  buffers.records.free();
+  memory.release('held');
+}
+
+async function decompressedOnThread(context: Context, batch: Buffer, range: Range): Promise<Buffer> {
   const { memory } = context;
   const codecs = chargedCodecs(context.broker.services.host.codecs, memory);
-  memory.charge('batch', codecs.hereSizeBytesMax);
   const code = compressionOf(batch, 0) as CompressionCode;
   const payload = batch.subarray(HEADER_SIZE_BYTES);
-  try {
-    // The records that the scan yields are views of the result.
-    return copyDecompressed(code, payload, codecs.hereSizeBytesMax);
-  } catch {
-    // The thread reports the error again if it is not about the size.
-  }
   const large = await new Promise<Buffer | Error>((resolve) =>
     codecs.decompress(
       code,
