@@ -290,6 +290,9 @@ describe('the pool', () => {
     );
     expect(await Promise.all(requests.map(ahead))).toEqual(expected);
     expect(posted.mock.calls.map(([task]) => task.batches.length)).toEqual([1, 6]);
+    // The two compacted partitions have one copy of their settings.
+    const [, first, second] = posted.mock.calls[1]![0].batches;
+    expect(first[2]).toBe(second[2]);
   });
 
   test('the result of an unchanged batch has its producer and the position of its latest record', async () => {

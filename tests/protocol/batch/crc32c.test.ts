@@ -22,6 +22,27 @@ test('the checksum of gzip yields the standard check value of CRC-32', () => {
   expect(crc32(Buffer.alloc(0))).toBe(0);
 });
 
+test.each([
+  [
+    'cannot be loaded',
+    () => {
+      throw new Error('no binary for this platform');
+    },
+  ],
+  ['computes wrong sums', () => ({ crc32: () => 1, crc32c: () => 1 })],
+])('both checksums stay the same if the native package %s', (_, load) => {
+  const expected = [crc32(bytes.subarray(13)), crc32c(bytes, 13)];
+  jest.resetModules();
+  jest.doMock('@node-rs/crc32', load);
+  try {
+    const fallback =
+      require('../../../protocol/batch/crc32c') as typeof import('../../../protocol/batch/crc32c');
+    expect([fallback.crc32(bytes.subarray(13)), fallback.crc32c(bytes, 13)]).toEqual(expected);
+  } finally {
+    jest.dontMock('@node-rs/crc32');
+  }
+});
+
 // From 256 bytes on, the native code is used.
 test.each([0, 1, 7, 8, 9, 15, 16, 17, 64, 255, 256, 257, 2000])('a range of %i bytes', (size) => {
   expect(crc32c(bytes, 13, 13 + size)).toBe(slowly(bytes.subarray(13, 13 + size), 0));
