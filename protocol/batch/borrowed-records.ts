@@ -2,6 +2,7 @@
 import { markReleased } from '../../src/base/released';
 import { decompress } from './compression/compression';
 import { Decoders } from './compression/decoders';
+import { crc32 } from './crc32c';
 import { processMemoryBytes } from './garbage';
 
 /** The buffers for streams and for blocks, and the window of zstd. */
@@ -19,7 +20,7 @@ export const decodersSizeBytes = (containerBytes: number): number =>
 const thread: { decoders: Decoders | null } = { decoders: null };
 
 function decoders(): Decoders {
-  thread.decoders ??= new Decoders(bufferSizeBytes(processMemoryBytes()));
+  thread.decoders ??= new Decoders(bufferSizeBytes(processMemoryBytes()), crc32);
   return thread.decoders;
 }
 

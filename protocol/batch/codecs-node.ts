@@ -60,6 +60,7 @@ class ThreadCodecs implements Codecs {
   readonly #validations = new ValidationTasks(
     () => (this.#pool.isReady ? this.#pool : this.#sparePool),
     LIMITS.validatedHereSizeBytesMax,
+    (run) => setImmediate(run),
   );
   readonly #large: CodecWorker;
   /** The same thread, for work that must leave the event loop while the pool has none. */

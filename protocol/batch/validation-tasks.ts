@@ -32,6 +32,7 @@ export class ValidationTasks {
   constructor(
     private readonly choosePool: () => CodecPool,
     private readonly sizeBytesMax: number,
+    private readonly endOfTurn: (run: () => void) => void,
   ) {}
 
   add(batches: readonly ProducedBatch[], done: (results: Results) => void): void {
@@ -54,7 +55,7 @@ export class ValidationTasks {
 
   /** A full task does not wait for the end of the turn: the pool must know its backlog, or light clients would queue behind it. */
   #gather(part: Part): void {
-    if (this.#gathered.push(part) === 1) setImmediate(this.#submitGathered);
+    if (this.#gathered.push(part) === 1) this.endOfTurn(this.#submitGathered);
     this.#gatheredSizeBytes += sizeOf(part);
     if (this.#gatheredSizeBytes >= TASK_SIZE_BYTES) this.#submitGathered();
   }

@@ -3,12 +3,13 @@ import { CompressionCode, compress, decompress } from '../../../../protocol/batc
 import { Decoders } from '../../../../protocol/batch/compression/decoders';
 import { CompressionError } from '../../../../protocol/batch/compression/error';
 import { borrowFromZstdLibrary } from '../../../../protocol/batch/compression/zstd';
+import { crc32 } from '../../../../protocol/batch/crc32c';
 import { SeededRandom } from '../../../sim/random';
 
 const CAPACITY_BYTES = 256 << 10;
 const TRIALS = Number(process.env.DECODER_TRIALS ?? 300);
 const random = new SeededRandom(1);
-const decoders = new Decoders(CAPACITY_BYTES);
+const decoders = new Decoders(CAPACITY_BYTES, crc32);
 
 const noise = (sizeBytes: number): Buffer =>
   Buffer.from(Array.from({ length: sizeBytes }, () => random.below(256)));
@@ -145,7 +146,7 @@ test('without WebAssembly, lz4 and snappy are left to the fallback', () => {
   const frame = compress(CompressionCode.lz4, null, events(1));
   engine.Instance = undefined;
   try {
-    expect(new Decoders(CAPACITY_BYTES).decode(CompressionCode.lz4, frame, 100)).toBeNull();
+    expect(new Decoders(CAPACITY_BYTES, crc32).decode(CompressionCode.lz4, frame, 100)).toBeNull();
   } finally {
     engine.Instance = Instance;
   }
