@@ -397,7 +397,17 @@ const saslState = ({ context: { connection } }: FailedRequest): Details =>
         remedy: `Set security.protocol=${connection.securityProtocol} and remove the SASL settings, or use the port of a SASL listener.`,
       };
 
+/** As in Kafka, a batch that cannot be decompressed gets the same error as a failure of the broker. */
+const serverError = ({ apiName }: FailedRequest): Details =>
+  apiName === 'Produce'
+    ? {
+        remedy:
+          'If the log of the broker has no error, the batch is damaged: upgrade the client, or change its codec.',
+      }
+    : {};
+
 export const DETAILS: Partial<Record<ErrorName, (request: FailedRequest) => Details>> = {
+  UNKNOWN_SERVER_ERROR: serverError,
   UNKNOWN_TOPIC_OR_PARTITION: unknownTopic,
   INVALID_REPLICATION_FACTOR: failedCreation,
   INVALID_PARTITIONS: failedCreation,

@@ -9,6 +9,7 @@ import {
   MetadataResponse,
   SaslHandshakeRequest,
 } from '../../../../protocol';
+import { CompressionCode, stampCrc } from '../../../../protocol/batch';
 import { rowOf } from '../../../../src/broker/problems/error-table';
 import { FailureFinder } from '../../../../src/broker/problems/failures';
 import { problemLines } from '../../../../src/client/status/problem-lines';
@@ -78,6 +79,15 @@ test.each<[string, () => Promise<unknown>, RegExp]>([
     /^message-too-large/,
   ],
   ['a record without a key', () => produceTo(broker, 't', batch(['x'])), /^invalid-record: .*key/],
+  [
+    'a batch that cannot be decompressed',
+    () => {
+      const records = batch(['k=x'], { compression: CompressionCode.gzip });
+      stampCrc(records.fill(0, records.length - 8), 0);
+      return produceTo(broker, 't', records);
+    },
+    /^unknown-server-error: .*the batch is damaged/,
+  ],
   [
     'an unknown partition',
     () => produceTo(broker, 't', batch(['k=x']), { partition: 7 }),
