@@ -355,7 +355,11 @@ export class MetadataParts {
     // Later, the replicas themselves report their epochs.
     if (!this.#isFollowing) issuedIds?.note('leaderEpoch', this.machine.deletedEpochs.highest);
     services.quotas.follow(this.machine.committedImage.quotas);
-    if (!this.#isFollowing) return;
+    if (!this.#isFollowing) {
+      // A controller that is still starting already decides changes, and waits for the leaders of new partitions.
+      for (const { id } of delta.removed) this.leaders.forget(id);
+      return;
+    }
     if (delta.configuredTypes.has(ResourceType.broker)) this.#applyChangedBrokerSettings();
     this.#topics.onImage(delta);
     // A mirror changes the metadata itself, which it must not do inside a commit.

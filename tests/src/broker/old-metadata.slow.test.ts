@@ -442,3 +442,26 @@ describe('groups', () => {
     expect(errors).toEqual(['COORDINATOR_LOAD_IN_PROGRESS']);
   });
 });
+
+test('a controller that is still starting stops waiting for a leader when the topic is deleted', async () => {
+  const cluster = await LaggingCluster.with();
+  await cluster.create('u', [1]);
+  for (const nodeId of [3, 9]) cluster.crash(nodeId);
+  cluster.world.network.block('10.0.0.9', '10.0.0.3');
+  await cluster.pass(1_000);
+  const { metadata } = cluster.broker(1).services;
+  const topicId = metadata.image.topicsByName.get('u')!.id;
+  // The last partition gets no leader.
+  const topics = [{ name: 'u', count: 3, assignments: [[1], [3]] }];
+  const events: string[] = [];
+  metadata.createPartitions({ topics, timeoutMs: 120_000, validateOnly: false }, () =>
+    events.push('enlarged'),
+  );
+  const started = cluster.launch(9).then(() => events.push('started'));
+  await cluster.untilTrue(() => metadata.image.topicsById.get(topicId)!.partitions.length === 3);
+  expect(events).toEqual([]);
+  await cluster.delete('u');
+  await cluster.until(started);
+  await cluster.pass(1_000);
+  expect(events).toEqual(['enlarged', 'started']);
+});
