@@ -36,7 +36,7 @@ interface Consumer {
   readonly isOfSetup: boolean;
   /** The name of the setup that has started it, or the consumer that it replaces; null if a test has. */
   readonly setupName: string | null;
-  /** The topics that existed when it first joined, if that was before the first reset. */
+  /** By name: the topics that existed when this consumer joined its group. Null if it joined after a reset. */
   readonly earlierTopics: ReadonlyMap<string, unknown> | null;
   isOfApplication: boolean;
   link: Link;
