@@ -54,6 +54,7 @@ export function nodeCodecs(file = path.join(__dirname, PROGRAM), pool = NO_POOL)
 class ThreadCodecs implements Codecs {
   readonly hereSizeBytesMax = LIMITS.hereSizeBytesMax;
   readonly validatedHereSizeBytesMax = LIMITS.validatedHereSizeBytesMax;
+  readonly isShortOfCores: boolean;
   readonly #load = new CodecLoad();
   readonly #nowMs: () => number;
   readonly #pool: CodecPool;
@@ -81,6 +82,7 @@ class ThreadCodecs implements Codecs {
     this.#large = new CodecWorker(program, LARGE_IDLE_MS, this.#onFailure);
     this.#sparePool = new CodecPool([this.#large], nowMs);
     this.#nowMs = nowMs;
+    this.isShortOfCores = threadCountMax <= 1;
   }
 
   onThreadFailure(warn: (error: Error) => void): void {

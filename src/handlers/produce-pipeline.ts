@@ -30,6 +30,8 @@ export type Validated = ReadonlyMap<Buffer, EarlyValidation> | null;
 const SMALL_SIZE_BYTES_MAX = 16 << 10;
 /** Against the frame's upper bound of 128 KiB for each block, which is twice the size of the blocks that franz-go writes. */
 const CHEAP_ZSTD_RATIO_MAX = 4;
+/** Decompressed. Up to this size, handing a request to a thread adds about half to the CPU time of validating it. */
+const SMALL_GZIP_SIZE_BYTES_MAX = 128 << 10;
 
 /** Calls `append` when the batches are validated and the earlier requests are ordered: at once if no thread is involved. */
 export function pipelined<Response>(
@@ -98,6 +100,7 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
     }
   }
   if (sizeBytes <= codecs.hereSizeBytesMax && found.every(isCheap)) return null;
+  if (codecs.isShortOfCores && isSmallGzip(found)) return null;
   const mayQueue = sizeBytes > SMALL_SIZE_BYTES_MAX || connection.order.isPipelining;
   if (hasTimeQuota(context)) return null;
   if (!codecs.offloads(sizeBytes, mayQueue) && !found.some(isSlow)) return null;
@@ -114,14 +117,30 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
  * Decompressing lz4, snappy or barely compressed zstd costs the event loop hardly more than handing it over, so only large
  * requests move.
  */
-function isCheap({ partition, records }: Candidate): boolean {
-  const code = compressionOf(records, 0);
-  const { compressionType } = partition.config!;
-  const isKept = compressionType === 'producer' || compressionCodeOf(compressionType) === code;
-  if (!isKept) return false;
+function isCheap(candidate: Candidate): boolean {
+  const { records } = candidate;
+  const code = keptCodeOf(candidate);
   if (code !== CompressionCode.zstd) return code === CompressionCode.lz4 || code === CompressionCode.snappy;
   const frame = zstdFrameAt(records, HEADER_SIZE_BYTES);
   return frame?.end === records.length && frame.contentSizeBytesMax <= CHEAP_ZSTD_RATIO_MAX * records.length;
+}
+
+/** A gzip stream ends with its decompressed size. If that is wrong, validation still stops at `hereSizeBytesMax`. */
+function isSmallGzip(candidates: readonly Candidate[]): boolean {
+  let sizeBytes = 0;
+  for (const candidate of candidates) {
+    if (keptCodeOf(candidate) !== CompressionCode.gzip) return false;
+    const { records } = candidate;
+    sizeBytes += Math.max(records.length, records.readUInt32LE(records.length - 4));
+  }
+  return sizeBytes <= SMALL_GZIP_SIZE_BYTES_MAX;
+}
+
+/** null if the topic stores another codec. */
+function keptCodeOf({ partition, records }: Candidate): number | null {
+  const code = compressionOf(records, 0);
+  const { compressionType } = partition.config!;
+  return compressionType === 'producer' || compressionCodeOf(compressionType) === code ? code : null;
 }
 
 /** One such batch can take hundreds of milliseconds to recompress, so it leaves the event loop under any load. */

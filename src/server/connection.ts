@@ -366,7 +366,8 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
     if (slot.apiKey === PRODUCE_KEY) this.#awaitsAcks = (request.body as ProduceRequest).acks !== 0;
     this.touch();
     slot.handledUs = elapsedUs(slot, this.lastActiveMs);
-    this.#context.turns.spend(this.#turns, slot.handledUs - slot.startedUs, slot.frame!.buffer.length);
+    const handlerUs = slot.handledUs - slot.startedUs;
+    this.#context.turns.spend(this.#turns, handlerUs, slot.frame!.buffer.length, slot.apiKey === PRODUCE_KEY);
     this.#outbox.add(slot);
     const throttleTimeMs = this.#context.quotas.isActive && isCharged ? this.#charge(slot) : 0;
     if (slot.apiKey === FETCH_KEY) {

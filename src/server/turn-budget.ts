@@ -9,6 +9,9 @@ import type { TurnHost } from '../host/turn-queue';
 export const TURN_US_MIN = 250;
 /** For pipelined light requests, which gain more from sharing a journal write. */
 export const PIPELINED_US_MIN = 1500;
+/** It grows so that this many of them fit, as if two producers had five requests in flight each. */
+const PIPELINED_COUNT = 10;
+export const PIPELINED_US_MAX = 4000;
 /** The most that all connections share. */
 export const TURN_US_MAX = 10_000;
 /** When other work makes the turns long, as in a failover, the budget grows to a share of what exceeds the usual. */
@@ -28,6 +31,8 @@ const REQUEST_US_MIN = 10;
 const LIGHT_US_MAX = 200;
 /** A request this small causes little later work. It may take longer, as it does while its code is not optimized yet. */
 const SMALL_SIZE_BYTES_MAX = 2048;
+/** The same for a Produce, which takes long at this size only because its batches are decompressed. */
+const SMALL_PRODUCE_SIZE_BYTES_MAX = 32 << 10;
 const SMALL_LIGHT_US_MAX = 1000;
 /**
  * A handler's time includes any pause of the process: garbage collection, compilation, or a wait for a core. A connection
@@ -74,6 +79,9 @@ type Order = (one: TurnTaker, other: TurnTaker) => number;
 const byDueTime: Order = (one, other) => other.dueUs - one.dueUs;
 const byExtraTime: Order = (one, other) => other.extraUs - one.extraUs;
 
+const pipelinedUsOf = ({ recentUs }: TurnTaker): number =>
+  Math.min(Math.max(PIPELINED_COUNT * recentUs, PIPELINED_US_MIN), PIPELINED_US_MAX);
+
 /** Among equals, the new connection starts last. */
 function enqueue(queue: TurnTaker[], taker: TurnTaker, order: Order): void {
   let low = 0;
@@ -110,12 +118,12 @@ export class TurnBudget {
     const { lightTurn, virtualUs } = taker;
     // The longer turns of light connections must not come at the expense of one that has had less time.
     if (this.#waiting.length > 0 && virtualUs > this.#waiting.at(-1)!.virtualUs) return false;
-    if (lightTurn === this.#turn) return this.#spentUs < PIPELINED_US_MIN;
+    if (lightTurn === this.#turn) return this.#spentUs < pipelinedUsOf(taker);
     return lightTurn < this.#turn && this.#spentUs < TURN_US_MAX;
   }
 
   /** A turn ends here only once it has had some work, so that a lone small request needs no callback. */
-  spend(taker: TurnTaker, handlerUs: number, sizeBytes: number): void {
+  spend(taker: TurnTaker, handlerUs: number, sizeBytes: number, isProduce = false): void {
     this.#chosen = null;
     const elapsedUs = Math.max(REQUEST_US_MIN, handlerUs);
     const plausibleUs = Math.max(
@@ -128,7 +136,8 @@ export class TurnBudget {
     taker.virtualUs = Math.max(taker.virtualUs, this.virtualUs) + costUs;
     this.virtualUs += costUs / (this.#waiting.length + 1);
     this.#spentUs += elapsedUs;
-    const isLight = costUs <= (sizeBytes <= SMALL_SIZE_BYTES_MAX ? SMALL_LIGHT_US_MAX : LIGHT_US_MAX);
+    const isSmall = sizeBytes <= (isProduce ? SMALL_PRODUCE_SIZE_BYTES_MAX : SMALL_SIZE_BYTES_MAX);
+    const isLight = costUs <= (isSmall ? SMALL_LIGHT_US_MAX : LIGHT_US_MAX);
     taker.lightTurn = isLight ? this.#turn : Number.POSITIVE_INFINITY;
     if (this.#isRenewalPlanned || this.#spentUs < TURN_US_MIN) return;
     this.#isRenewalPlanned = true;

@@ -227,6 +227,11 @@ describe('the pool', () => {
     expect(threads).toHaveLength(1);
   });
 
+  test('with fewer than two threads, the host is short of cores', () => {
+    const withThreads = (threadCountMax: number) => nodeCodecs(file, { threadCountMax, nowMs: () => nowMs });
+    expect([0, 1, 2].map((count) => withThreads(count).isShortOfCores)).toEqual([true, true, false]);
+  });
+
   test('a light load starts no thread, however long it lasts', async () => {
     for (let count = 0; count < 1000; count++, nowMs += 100)
       expect(codecs.offloads(100_000, true)).toBe(false);

@@ -118,6 +118,23 @@ test.each([
 });
 
 test.each([
+  ['a small gzip batch', 'producer', gzip, 100_000, 0],
+  ['a large gzip batch', 'producer', gzip, 140_000, 1],
+  ['a small gzip batch for recompression', 'zstd', gzip, 100_000, 1],
+  ['a small zstd batch', 'producer', zstd, 100_000, 1],
+])(
+  'on a host that is short of cores, %s (%s, %d, %d bytes) makes %d tasks',
+  async (_, type, compression, sizeBytes, count) => {
+    await createTopic(broker, 't', { configs: { 'compression.type': type } });
+    const tasks = pauseThreads();
+    Object.assign(broker.broker.services.host.codecs, { isShortOfCores: true });
+    send(batch([noise(5000).padEnd(sizeBytes)], { compression }));
+    await elapse(broker.world, 100);
+    expect([tasks.length, client.frames.length]).toEqual([count, 1 - count]);
+  },
+);
+
+test.each([
   ['barely compressed', noise(100_000), 0],
   ['well compressed', noise(20_000).repeat(5), 1],
 ])('a %s zstd batch is validated where that is cheaper', async (_, value, count) => {

@@ -1,5 +1,6 @@
 import {
   EXTRA_US_MAX,
+  PIPELINED_US_MAX,
   PIPELINED_US_MIN,
   TURN_US_MAX,
   TURN_US_MIN,
@@ -22,6 +23,7 @@ function eventLoop() {
       waitingCount = Number.POSITIVE_INFINITY,
       sizeBytes = 10_000,
       isFetching = true,
+      isProduce = false,
     ) {
       const client = {
         virtualUs: budget.virtualUs,
@@ -44,7 +46,7 @@ function eventLoop() {
             nowUs += elapsedUs;
             client.usedUs += elapsedUs;
             started.push(client);
-            budget.spend(client, elapsedUs, sizeBytes);
+            budget.spend(client, elapsedUs, sizeBytes, isProduce);
           }
         },
       };
@@ -255,13 +257,40 @@ test('many light clients start one request each in the same turn, up to the long
 
 test.each([
   [50, 10_000, PIPELINED_US_MIN / 50],
-  [500, 100, PIPELINED_US_MIN / 500],
+  [200, 10_000, 10],
+  [500, 100, PIPELINED_US_MAX / 500],
   [500, 10_000, 1],
   [1200, 100, 1],
 ])('of pipelined requests of %d µs and %d bytes, %d start in each turn', (requestUs, sizeBytes, count) => {
   const loop = eventLoop();
   loop.connect(requestUs, 1000, sizeBytes);
   expect(loop.run(5)).toHaveLength(count);
+});
+
+test.each([
+  [500, 32 << 10, PIPELINED_US_MAX / 500],
+  [500, (32 << 10) + 1, 1],
+  [1200, 10_000, 1],
+])(
+  'of pipelined Produce requests of %d µs and %d bytes, %d start in each turn',
+  (requestUs, sizeBytes, count) => {
+    const loop = eventLoop();
+    loop.connect(requestUs, 1000, sizeBytes, false, true);
+    expect(loop.run(5)).toHaveLength(count);
+  },
+);
+
+test('beside pipelined Produce requests, a small client starts in the next turn', () => {
+  const loop = eventLoop();
+  const small = loop.connect(100, 1);
+  for (let at = 0; at < 2; at++) loop.connect(500, Number.POSITIVE_INFINITY, 15_000, false, true);
+  for (let request = 0; request < 10; request++) {
+    loop.run(2);
+    small.waitingCount = 1;
+    small.begin();
+    loop.run(1);
+    expect(small.waitingCount).toBe(0);
+  }
 });
 
 test.each([150, 190])(
