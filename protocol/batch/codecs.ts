@@ -25,7 +25,7 @@ export interface CodecLimits {
 
 /** `done` is never called synchronously. Ownership of `bytes` and its whole ArrayBuffer passes to the codec. */
 export interface Codecs extends CodecLimits {
-  /** The pool has at most one thread, which is likely to share its core with the kernel or with clients. */
+  /** The pool has at most one thread, because the broker has few cores or little memory. */
   readonly isShortOfCores?: boolean;
   /**
    * Notes work on this many bytes of ordinary batches, and returns whether the caller should hand it over.

@@ -11,7 +11,7 @@ export { compressSteps, copySteps, decompressPayloadSteps, decompressSteps, type
 export type { Codecs, ProducedBatch } from './codecs';
 export { codecsInTurns } from './codecs-in-turns';
 export { nodeCodecs } from './codecs-node';
-export { CompressionCode, compressionCodeOf, isSlowLevel } from './compression/compression';
+export { announcedByGzip, CompressionCode, compressionCodeOf, isSlowLevel } from './compression/compression';
 export { CompressionError } from './compression/error';
 export { stampLz4Header } from './compression/lz4';
 export { frameAt as zstdFrameAt } from './compression/zstd-frames';

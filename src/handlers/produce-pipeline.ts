@@ -4,6 +4,7 @@
  */
 import type { ProduceRequest } from '../../protocol';
 import {
+  announcedByGzip,
   CompressionCode,
   compressionCodeOf,
   compressionOf,
@@ -11,6 +12,7 @@ import {
   isSlowLevel,
   OFFLOADED_SIZE_BYTES_MIN,
   type ProducedBatch,
+  sizeBytesOf,
   zstdFrameAt,
 } from '../../protocol/batch';
 import { validationOf } from '../partition/settings';
@@ -125,13 +127,15 @@ function isCheap(candidate: Candidate): boolean {
   return frame?.end === records.length && frame.contentSizeBytesMax <= CHEAP_ZSTD_RATIO_MAX * records.length;
 }
 
-/** A gzip stream ends with its decompressed size. If that is wrong, validation still stops at `hereSizeBytesMax`. */
+/** A batch that announces too little is rejected, and costs the event loop no more than it would under a light load. */
 function isSmallGzip(candidates: readonly Candidate[]): boolean {
   let sizeBytes = 0;
   for (const candidate of candidates) {
     if (keptCodeOf(candidate) !== CompressionCode.gzip) return false;
     const { records } = candidate;
-    sizeBytes += Math.max(records.length, records.readUInt32LE(records.length - 4));
+    const announcedBytes = announcedByGzip(records);
+    if (announcedBytes === 0 || sizeBytesOf(records, 0) !== records.length) return false;
+    sizeBytes += announcedBytes;
   }
   return sizeBytes <= SMALL_GZIP_SIZE_BYTES_MAX;
 }

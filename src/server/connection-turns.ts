@@ -1,6 +1,6 @@
 import type { Inbox } from './inbox';
 import { apiKeyOf } from './slot';
-import type { TurnTaker } from './turn-budget';
+import { TURN_US_MAX, type TurnTaker } from './turn-budget';
 
 const FETCH_KEY = 1;
 const SHARE_FETCH_KEY = 78;
@@ -8,6 +8,7 @@ const SHARE_FETCH_KEY = 78;
 /** The state that `TurnBudget` keeps for one connection. */
 export class ConnectionTurns implements TurnTaker {
   lightTurn = -1;
+  lightUntilUs = TURN_US_MAX;
   extraUs = 0;
   recentUs = 0;
   awaitsTurn = false;

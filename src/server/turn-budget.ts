@@ -31,7 +31,7 @@ const REQUEST_US_MIN = 10;
 const LIGHT_US_MAX = 200;
 /** A request this small causes little later work. It may take longer, as it does while its code is not optimized yet. */
 const SMALL_SIZE_BYTES_MAX = 2048;
-/** The same for a Produce, which takes long at this size only because its batches are decompressed. */
+/** The same for a Produce, whose batches may need decompressing. Such requests extend a turn only to `PIPELINED_US_MAX`. */
 const SMALL_PRODUCE_SIZE_BYTES_MAX = 32 << 10;
 const SMALL_LIGHT_US_MAX = 1000;
 /**
@@ -61,6 +61,8 @@ export interface TurnTaker {
   extraUs: number;
   /** The turn of its last request if that was light, else Infinity. It starts as -1. */
   lightTurn: number;
+  /** Until when its next request may start in a later turn, if the last one was light. It starts as `TURN_US_MAX`. */
+  lightUntilUs: number;
   /** The highest of its charges, each reduced by `CHARGE_DECAY` for every later request. It starts as 0. */
   recentUs: number;
   awaitsTurn: boolean;
@@ -119,7 +121,7 @@ export class TurnBudget {
     // The longer turns of light connections must not come at the expense of one that has had less time.
     if (this.#waiting.length > 0 && virtualUs > this.#waiting.at(-1)!.virtualUs) return false;
     if (lightTurn === this.#turn) return this.#spentUs < pipelinedUsOf(taker);
-    return lightTurn < this.#turn && this.#spentUs < TURN_US_MAX;
+    return lightTurn < this.#turn && this.#spentUs < taker.lightUntilUs;
   }
 
   /** A turn ends here only once it has had some work, so that a lone small request needs no callback. */
@@ -136,9 +138,11 @@ export class TurnBudget {
     taker.virtualUs = Math.max(taker.virtualUs, this.virtualUs) + costUs;
     this.virtualUs += costUs / (this.#waiting.length + 1);
     this.#spentUs += elapsedUs;
-    const isSmall = sizeBytes <= (isProduce ? SMALL_PRODUCE_SIZE_BYTES_MAX : SMALL_SIZE_BYTES_MAX);
-    const isLight = costUs <= (isSmall ? SMALL_LIGHT_US_MAX : LIGHT_US_MAX);
-    taker.lightTurn = isLight ? this.#turn : Number.POSITIVE_INFINITY;
+    const isLight = costUs <= (sizeBytes <= SMALL_SIZE_BYTES_MAX ? SMALL_LIGHT_US_MAX : LIGHT_US_MAX);
+    const isSmallProduce =
+      isProduce && sizeBytes <= SMALL_PRODUCE_SIZE_BYTES_MAX && costUs <= SMALL_LIGHT_US_MAX;
+    taker.lightUntilUs = isLight ? TURN_US_MAX : PIPELINED_US_MAX;
+    taker.lightTurn = isLight || isSmallProduce ? this.#turn : Number.POSITIVE_INFINITY;
     if (this.#isRenewalPlanned || this.#spentUs < TURN_US_MIN) return;
     this.#isRenewalPlanned = true;
     this.host.endOfTurn(this.#renew);

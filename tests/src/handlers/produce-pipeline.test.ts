@@ -135,6 +135,21 @@ test.each([
 );
 
 test.each([
+  ['announces no size', (records: Buffer) => [records.fill(0, records.length - 4)]],
+  ['has bytes after it', (records: Buffer) => [Buffer.concat([records, Buffer.from([1, 0, 0, 0])])]],
+  ['is large together with another', (records: Buffer) => [records, Buffer.from(records)]],
+])('on a host that is short of cores, a gzip batch that %s goes to a thread', async (_, change) => {
+  await createTopic(broker, 't', { partitions: 2 });
+  const tasks = pauseThreads();
+  Object.assign(broker.broker.services.host.codecs, { isShortOfCores: true });
+  const batches = change(batch([noise(5000).padEnd(100_000)], { compression: gzip }));
+  const partitionData = batches.map((records, index) => ({ index, records }));
+  client.send(ProduceRequest, 9, { acks: -1, timeoutMs: 1000, topicData: [{ name: 't', partitionData }] });
+  await elapse(broker.world, 100);
+  expect(tasks).toHaveLength(1);
+});
+
+test.each([
   ['barely compressed', noise(100_000), 0],
   ['well compressed', noise(20_000).repeat(5), 1],
 ])('a %s zstd batch is validated where that is cheaper', async (_, value, count) => {

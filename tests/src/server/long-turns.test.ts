@@ -6,7 +6,7 @@ import {
   ProduceRequest,
   ShareFetchRequest,
 } from '../../../protocol';
-import { EXTRA_US_MAX, TURN_US_MAX } from '../../../src/server/turn-budget';
+import { EXTRA_US_MAX, PIPELINED_US_MAX, TURN_US_MAX } from '../../../src/server/turn-budget';
 import { scripted, startServer } from './rig';
 
 const header = { correlationId: 1, clientId: '' };
@@ -50,3 +50,19 @@ test.each([
     expect(usedInNextTurnUs()).toBe(TURN_US_MAX + extraUs);
   },
 );
+
+test('pipelined Produce requests of 10 kB that take 500 µs share a turn', async () => {
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records: Buffer.alloc(10_000) }] }];
+  const parts = encodeRequest(ProduceRequest, 9, header, { acks: 1, timeoutMs: 1, topicData });
+  const { handler, started } = scripted(0);
+  const { accept, host } = await startServer([
+    { ...handler, handle: (...given) => ({ ...handler.handle(...given), ordered: 'now' }) },
+  ]);
+  Object.assign(host, {
+    endOfTurn() {},
+    monotonic: { ...host.monotonic, nowMs: () => started.length / 2 },
+  });
+  const client = accept();
+  for (let count = 0; count < 12; count++) client.deliver(Buffer.concat(parts));
+  expect(started).toHaveLength(PIPELINED_US_MAX / 500);
+});

@@ -29,6 +29,7 @@ function eventLoop() {
         virtualUs: budget.virtualUs,
         extraUs: 0,
         lightTurn: -1,
+        lightUntilUs: TURN_US_MAX,
         recentUs: 0,
         /** Added to the next request. */
         pauseUs: 0,
@@ -280,6 +281,14 @@ test.each([
   },
 );
 
+test('many producers of small compressed requests make turns no longer than two do', () => {
+  const loop = eventLoop();
+  const clients = Array.from({ length: 50 }, () => loop.connect(500, 1, 15_000, false, true));
+  for (let turn = 0; turn < 100; turn++, loop.run(1)) sendNext(clients);
+  sendNext(clients);
+  expect(loop.run(1)).toHaveLength(PIPELINED_US_MAX / 500);
+});
+
 test('beside pipelined Produce requests, a small client starts in the next turn', () => {
   const loop = eventLoop();
   const small = loop.connect(100, 1);
@@ -352,6 +361,7 @@ describe('the accounts of a connection', () => {
     virtualUs: 0,
     extraUs: 0,
     lightTurn: -1,
+    lightUntilUs: TURN_US_MAX,
     recentUs: 0,
     awaitsTurn: false,
     dueUs: 0,
