@@ -11,7 +11,7 @@ type TransactionResponse = Response['transactionStates'][number];
  *
  * Behaviour: returns the state, the producer and the partitions of each requested transactional id that this
  * broker coordinates. While a transaction is ending, only the partitions that still lack its marker are
- * listed.
+ * listed. The broker first confirms with the other replicas that it is still the coordinator.
  */
 export const describeTransactions: Handler<DescribeTransactionsRequest, Response> = {
   apiKey: 65,

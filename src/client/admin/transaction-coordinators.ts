@@ -99,7 +99,8 @@ async function standingOf(connection: ClientConnection, nodeId: number): Promise
   const epochs = new Map(partitions.map(({ leaderEpoch, partitionIndex }) => [partitionIndex, leaderEpoch]));
   const led = partitions.filter(({ leaderId }) => leaderId === nodeId).map((one) => one.partitionIndex);
   const loaded = new Set<number>();
-  // Only a coordinator that has loaded the partition of an id can tell whether the id exists.
+  // Only a coordinator that has loaded the partition of an id can tell whether the id exists. A deposed one
+  // cannot, because it must first confirm its leadership.
   const ids = probeIds(led, partitions.length);
   // The broker logs each denial, so the first id is sent alone.
   for (const transactionalIds of [ids.slice(0, 1), ids.slice(1)].filter(({ length }) => length > 0)) {

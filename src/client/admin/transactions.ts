@@ -195,9 +195,18 @@ export async function hangingAmong(
   producers: readonly ProducerState[],
 ): Promise<readonly ProducerState[]> {
   const open = producers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
+  // Without leader epochs, one read cannot tell that a coordinator was away between its probes.
+  const suspects = await unknownAmong(cluster, open);
+  return unchangedAmong(cluster, await unknownAmong(cluster, suspects));
+}
+
+async function unknownAmong(
+  cluster: Cluster,
+  open: readonly ProducerState[],
+): Promise<readonly ProducerState[]> {
   if (open.length === 0) return [];
   const producerIds = [...new Set(open.map(({ producerId }) => producerId))];
-  const suspects = await cluster.retrying(async () => {
+  return cluster.retrying(async () => {
     const { gap, results } = await readCoordinators(cluster, (connection, id) =>
       knownOn(connection, id, producerIds),
     );
@@ -205,7 +214,6 @@ export async function hangingAmong(
     if (unknown.length > 0 && gap !== null) throw gap;
     return unknown;
   });
-  return unchangedAmong(cluster, suspects);
 }
 
 async function knownOn(

@@ -50,6 +50,7 @@ import type {
 export type TransactionLog = MachineLog & {
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
+  readonly membership: { confirmLeadership(done: (isConfirmed: boolean) => void): void };
 };
 
 export interface LocalTransactionCoordinatorOptions {
@@ -272,11 +273,18 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
         const refuse = (errorCode: ErrorCode): void =>
           described({ ...describeTransaction(null, transactionalId), errorCode });
         if (transactionalId === '') return refuse(ErrorCode.INVALID_REQUEST);
-        this.#read(
-          transactionalId,
-          (shard) => describeTransaction(shard, transactionalId),
-          described,
-          refuse,
+        const read = (): void =>
+          this.#read(
+            transactionalId,
+            (shard) => describeTransaction(shard, transactionalId),
+            described,
+            refuse,
+          );
+        const led = this.#shards.shardOf(transactionalId);
+        if (led?.runtime.isReady !== true) return read();
+        // Tools abort the transactions that no coordinator knows, and a deposed one does not know the latest.
+        led.log.membership.confirmLeadership((isConfirmed) =>
+          isConfirmed ? read() : refuse(ErrorCode.NOT_COORDINATOR),
         );
       },
       done,
