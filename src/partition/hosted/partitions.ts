@@ -341,12 +341,14 @@ export class PartitionRegistry implements Partitions {
   remove(topicId: string, index: number): void {
     const replica = this.get(topicId, index);
     if (replica === undefined) return;
+    replica.membership.member?.abdicate();
     this.#remove(replica);
     this.#topics.get(topicId)![index] = undefined;
   }
 
   /** Closes one replica and leaves its log in the store. */
   release(replica: PartitionReplica): void {
+    replica.membership.member?.abdicate();
     this.#close(replica);
     this.#topics.get(replica.topicId)![replica.index] = undefined;
   }

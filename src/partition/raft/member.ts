@@ -292,6 +292,16 @@ export class RaftMember implements NodeHost<LogEntry> {
     this.expectLeader(HEAD_START_TICKS);
   }
 
+  /**
+   * Called before this replica is closed while its group continues. Followers trust a leader as long as its broker is
+   * reachable, and no turn follows that would send its notices.
+   */
+  abdicate(): void {
+    this.node.stepDown();
+    for (const message of this.node.state.messages)
+      if (message.kind === 'term-notice') this.#context.peers.send(this.#log.stored.key, message);
+  }
+
   /** Whether a leader has sent a message to this replica at `timeMs` or later. */
   hasHeardLeaderSince(timeMs: number): boolean {
     return this.#heardAtMs >= timeMs;

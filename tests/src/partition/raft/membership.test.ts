@@ -185,3 +185,17 @@ test.each([1, 2])('leader %i counts an absent follower as recent for an hour', (
   const presentId = leaderId === 1 ? 2 : 1;
   expect([3_599_000, 3_601_000].map(recentAfter)).toEqual([[presentId, 3], [presentId]]);
 });
+
+test.each(['remove', 'release'])(
+  'the followers elect another leader if its broker has to %s the replica',
+  (how) => {
+    const cluster = settled();
+    const leader = cluster.replica(1);
+    expect(leader.isLeader).toBe(true);
+    const partitions = cluster.node(1).partitions!;
+    if (how === 'remove') partitions.remove(TOPIC_ID, 0);
+    else partitions.release(leader);
+    cluster.pass(3_000);
+    expect([2, 3].filter((id) => cluster.replica(id).isLeader)).toHaveLength(1);
+  },
+);
