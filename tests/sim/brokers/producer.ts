@@ -152,6 +152,8 @@ export abstract class Producer extends SimulatedClient {
   protected async leaderOf({ topicName, topicId, index }: Target): Promise<SimulatedConnection | null> {
     const view = await this.view(topicName);
     if (view === null || view.topicId !== topicId) return null;
+    // A restore removes the partitions that were added after its backup.
+    if (index >= view.leaders.length && this.scene.rewinds > 0) return null;
     const leader = view.leaders[index] ?? -1;
     if (leader < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, topicName);
     return this.connect(leader);

@@ -387,7 +387,8 @@ export class TransactionalProducer extends Producer {
     this.note(() => `is producer ${identity.id}/${identity.epoch}`);
   }
 
-  async #join({ topicName, index }: Target): Promise<void> {
+  async #join(target: Target): Promise<void> {
+    const { topicName, index } = target;
     const name = `${topicName}-${index}`;
     if (this.#joined.has(name)) return;
     this.#joined.add(name);
@@ -404,6 +405,8 @@ export class TransactionalProducer extends Producer {
       const node = await this.coordinatorOf(this.transactionalId, TRANSACTION);
       const response = await this.request(node, exchange, body, { versionMin, versionMax });
       const { partitionErrorCode } = response.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!;
+      const mayBeGone = partitionErrorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && this.scene.rewinds > 0;
+      if (mayBeGone && (await this.leaderOf(target)) === null) throw new OverError(`${name} is gone`);
       this.#goOn(partitionErrorCode, 'AddPartitionsToTxn');
     });
   }
