@@ -220,11 +220,10 @@ export class RaftMembership implements MemberOwner {
     return node !== null && this.#inSync.isAwaited(node, nodeId, this.#owner.appends.copiesMin);
   }
 
-  /** This replica leads and has no followers. */
+  /** This replica leads and is the only member. A leader that is removing itself may leave a single member too. */
   get isOnlyCopy(): boolean {
     const { node } = this;
-    const membership = node?.membership ?? null;
-    return node?.role === 'leader' && membership !== null && allReplicas(membership).length === 1;
+    return node?.role === 'leader' && node.state.isSoleVoter && allReplicas(node.membership!).length === 1;
   }
 
   /** All members in the committed membership, including learners and members that are being removed. */

@@ -78,6 +78,22 @@ describe('a move', () => {
     expect(await cluster.write('a')).toBe('NONE');
   });
 
+  test('of the only replica never lets the departing leader act as the only copy', async () => {
+    const cluster = await MovingCluster.with([[4]]);
+    const replica = cluster.replicaOn(4)!;
+    await cluster.write('a');
+    expect(replica.isOnlyCopy).toBe(true);
+    const partitions = [{ name: 't', index: 0, replicas: [5] }];
+    cluster.metadata.reassign({ partitions, mayChangeFactor: true, timeoutMs: 5_000 }, () => {});
+    const hasRemovedItself = (): boolean => {
+      const { outgoing, voters } = replica.membership.node!.membership!;
+      return outgoing.length === 0 && voters[0]!.nodeId === 5;
+    };
+    cluster.world.scheduler.runUntil(hasRemovedItself, 100_000);
+    // What it appends now is lost if broker 5 takes over first, so markers must wait for the commit.
+    expect([hasRemovedItself(), replica.isLeader, replica.isOnlyCopy]).toEqual([true, true, false]);
+  });
+
   test('to fewer replicas waits while they have no majority', async () => {
     const cluster = await MovingCluster.with([[1, 2, 4]]);
     cluster.crash(4);
