@@ -393,23 +393,25 @@ export class BrokerMetadata implements Metadata {
     const { nodeId: self, peers, transfer } = this.#options;
     const { topicId, index, nodeId, timeoutMs } = request;
     const within = this.#deadline(timeoutMs, () => done(ErrorCode.REQUEST_TIMED_OUT));
-    /** null: this broker has yet to hear of the leader that follows `knownEpoch`. */
-    const outcomeOf = (isMoved: boolean, knownEpoch: number): ErrorCode | null => {
+    const before = this.leadership(topicId, index);
+    /** null: this broker has yet to hear of a later leader. */
+    const outcomeOf = (isMoved: boolean): ErrorCode | null => {
       const partition = this.image.topicsById.get(topicId)?.partitions[index];
       if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       const { leaderEpoch, leaderId } = this.leadership(topicId, index);
       if (leaderId === nodeId) return ErrorCode.NONE;
-      const isOvertaken = partition.replicas[0] !== nodeId || (leaderId >= 0 && leaderEpoch > knownEpoch);
+      const isOvertaken =
+        partition.replicas[0] !== nodeId || (leaderId >= 0 && leaderEpoch > before.leaderEpoch);
       return isMoved && !isOvertaken ? null : ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE;
     };
-    const goOn = (isMoved: boolean, knownEpoch = this.leadership(topicId, index).leaderEpoch): void => {
+    const goOn = (isMoved: boolean): void => {
       if (within.isOver) return;
-      const errorCode = outcomeOf(isMoved, knownEpoch);
-      if (errorCode === null) return within.after(LEADER_LOOK_MS, () => goOn(isMoved, knownEpoch));
+      const errorCode = outcomeOf(isMoved);
+      if (errorCode === null) return within.after(LEADER_LOOK_MS, () => goOn(isMoved));
       within.end();
       done(errorCode);
     };
-    const { leaderId } = this.leadership(topicId, index);
+    const { leaderId } = before;
     if (leaderId === self || peers === null) transfer(request, goOn);
     else if (leaderId < 0) goOn(false);
     else peers.transfer(leaderId, request, goOn);

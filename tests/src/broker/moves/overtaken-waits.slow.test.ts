@@ -43,6 +43,26 @@ test.each<[string, string, (cluster: MovingCluster) => Promise<unknown>]>([
   },
 );
 
+test('an election ends if the leadership has moved on before the old leader responds', async () => {
+  const cluster = await MovingCluster.with([[4, 5, 3]]);
+  await cluster.move([5, 4, 3]);
+  await cluster.settled();
+  const { metadata } = cluster.broker(2).services;
+  const results: string[] = [];
+  const request = { topicId: cluster.topic.id, index: 0, nodeId: 5, timeoutMs };
+  metadata.electLeader(request, (errorCode) => results.push(errorName(errorCode)));
+  cluster.world.scheduler.runUntil(() => cluster.replicaOn(4)!.isHandingOver, 100_000);
+  cluster.cut(2, [4]);
+  await cluster.eventually(() => cluster.leaders.includes(5));
+  await cluster.pass(20);
+  expect(cluster.replicaOn(5)!.transferLeadership(3)).toBe(true);
+  await cluster.eventually(() => metadata.leadership(request.topicId, 0).leaderId === 3);
+  expect(results).toEqual([]);
+  cluster.world.network.heal();
+  await cluster.untilTrue(() => results.length > 0, 1_000);
+  expect(results).toEqual(['PREFERRED_LEADER_NOT_AVAILABLE']);
+});
+
 test('the addition of a voter ends when another request removes the voter again', async () => {
   const cluster = await MovingCluster.with([[1]]);
   const { metadata } = cluster;
