@@ -26,7 +26,6 @@ interface Followed {
 const keyOf = (topicId: string, partition: number): string => `${topicId}/${partition}`;
 
 export class WideReader extends SimulatedClient {
-  readonly #node: SimulatedNode;
   readonly #isCommittedOnly = this.random.chance(0.5);
   readonly #namesEpochs = this.random.chance(0.5);
   readonly #followed = new Map<string, Followed>();
@@ -35,13 +34,21 @@ export class WideReader extends SimulatedClient {
   #sessionId = 0;
   #sessionEpoch = 0;
 
-  constructor(scene: Scene, node: SimulatedNode) {
-    super(scene, `wide-${node.plan.nodeId}`);
-    this.#node = node;
+  constructor(
+    scene: Scene,
+    private readonly nodes: readonly SimulatedNode[],
+    private readonly nodeId: number,
+  ) {
+    super(scene, `wide-${nodeId}`);
+  }
+
+  /** A restore replaces the nodes, and may leave none with this id. */
+  get #node(): SimulatedNode | undefined {
+    return this.nodes.find(({ plan }) => plan.nodeId === this.nodeId);
   }
 
   async play(): Promise<void> {
-    for (let count = 0; this.scene.phase === 'storm'; count++) {
+    for (let count = 0; this.scene.phase === 'storm' && this.#node !== undefined; count++) {
       if (count % READS_BETWEEN_ADDITIONS === 0) this.#addPartitions();
       await this.once(() => this.#fetch());
       await this.scene.rest(this.scene.plan.restMs);
@@ -54,7 +61,7 @@ export class WideReader extends SimulatedClient {
       index,
       leaderEpoch,
       topicId,
-    } of this.#node.broker?.services.partitions.all() ?? []) {
+    } of this.#node?.broker?.services.partitions.all() ?? []) {
       const key = keyOf(topicId, index);
       if (this.#followed.has(key)) continue;
       const currentLeaderEpoch = this.#namesEpochs ? leaderEpoch : -1;
@@ -91,7 +98,7 @@ export class WideReader extends SimulatedClient {
     // If the response is lost, a full fetch follows.
     this.#sessionEpoch = 0;
     const exchange = { request: FetchRequest, response: FetchResponse };
-    const { errorCode, responses, sessionId } = await this.request(this.#node.plan.nodeId, exchange, body, {
+    const { errorCode, responses, sessionId } = await this.request(this.nodeId, exchange, body, {
       versionMin: TOPIC_ID_VERSION,
       waitMs,
     });
@@ -117,7 +124,7 @@ export class WideReader extends SimulatedClient {
 
   /** Between two events, a read of an idle partition must find nothing that the client has not been told. */
   look(): void {
-    const services = this.#node.broker?.services;
+    const services = this.#node?.broker?.services;
     if (services !== undefined) this.#checkIdle(services);
   }
 

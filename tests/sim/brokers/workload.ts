@@ -112,8 +112,8 @@ export class Workload {
       add(count, (number) => new TransactionalWriter(scene, `${name}.${number}`, name, waiting));
     });
     add(plan.readers, (number) => new Reader(scene, `reader-${number}`));
-    const brokers = this.nodes.filter((node) => brokerIdsOf(plan).includes(node.plan.nodeId));
-    this.#wideReaders = plan.hasWideReaders ? brokers.map((node) => new WideReader(scene, node)) : [];
+    const followedIds = plan.hasWideReaders ? brokerIdsOf(plan) : [];
+    this.#wideReaders = followedIds.map((nodeId) => new WideReader(scene, this.nodes, nodeId));
     for (const reader of this.#wideReaders) add(1, () => reader);
     plan.groups.forEach((size, at) => {
       const assignments = new Set<string>();
