@@ -3,6 +3,7 @@
  * the log's caps; beyond them, nothing more counts as stored until a sync has caught up. Producers are slowed
  * down before they reach the cap on bytes, so that they do not stop and start with every sync.
  */
+import { isControl } from '../../protocol/batch';
 import type { Log } from '../log/log';
 import type { LazyMemory } from '../segments/lazy-memory';
 import { EntryKind, type LogEntry, type LogStoreOptions } from '../types';
@@ -23,7 +24,7 @@ interface AtRisk {
   /** Bytes held back to share a journal write with later ones. They start at entry `waitingIndex`. */
   waitingSizeBytes: number;
   waitingIndex: number;
-  /** Later entries count as stored only once this one is durable: it is not a batch, or its bytes are borrowed. */
+  /** Later entries count as stored only once this one is durable: it must not be lost, or its bytes are borrowed. */
   barrierIndex: number;
 }
 
@@ -46,6 +47,9 @@ const SHARE_DELAYED = 1 / 8;
  */
 const pacingDelayMs = (shareUsed: number, lagMs: number): number =>
   Math.max(0, 2 * shareUsed - 1) * lagMs * SHARE_DELAYED;
+
+/** A coordinator never repeats an acknowledged marker, so without it the producer's next one would decide the transaction. */
+const mayBeLost = ({ bytes, kind }: LogEntry): boolean => kind === EntryKind.batch && !isControl(bytes, 0);
 
 export class WriteCache {
   readonly #timers: LogStoreOptions['timers'];
@@ -89,7 +93,7 @@ export class WriteCache {
     for (const { index } of entries) log.tailAt(index)!.taken(nowMs);
     this.#uncounted.push(log);
     atRisk.sizeBytes += sizeBytes;
-    if (entries.some(({ kind }) => kind !== EntryKind.batch)) {
+    if (!entries.every(mayBeLost)) {
       atRisk.barrierIndex = log.lastIndex;
       return false;
     }

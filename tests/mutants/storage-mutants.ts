@@ -488,6 +488,14 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     simulation,
   },
   {
+    name: 'write caching counts a marker that is not synced',
+    rule: 'write caching has limits',
+    file: 'storage/journal/write-cache.ts',
+    find: ' && !isControl(bytes, 0)',
+    replace: '',
+    simulation,
+  },
+  {
     name: 'write caching forgets to sync',
     rule: 'write caching has limits',
     file: 'storage/journal/write-cache.ts',

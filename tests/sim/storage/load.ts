@@ -3,8 +3,10 @@
  * that reach every code path.
  */
 import {
+  Attribute,
   HEADER_SIZE_BYTES,
   LOG_OVERHEAD_BYTES,
+  setAttributes,
   setBaseOffset,
   setLeaderEpoch,
   setMaxTimestamp,
@@ -154,6 +156,7 @@ function batchEntry(random: SeededRandom, payload: Buffer, location: EntryPositi
   bytes.writeInt32BE(bytes.length - LOG_OVERHEAD_BYTES, 8);
   setLeaderEpoch(bytes, 0, term);
   bytes.writeInt8(2, 16);
+  if (recordCount === 1 && index % 4 === 0) setAttributes(bytes, 0, Attribute.control);
   bytes.writeInt32BE(recordCount - 1, 23);
   setMaxTimestamp(bytes, 0, timestamp);
   bytes.writeBigInt64BE(BigInt(timestamp), 27);

@@ -2,6 +2,7 @@
  * The machine of a storage run: a simulated disk, the present process of the store, and the model of its
  * guarantees. Operations are in operations.ts, the plan of a run in run.ts.
  */
+import { isControl } from '../../../protocol/batch';
 import { codecsInTurns } from '../../../protocol/batch/codecs-in-turns';
 import { retryingHeldFiles } from '../../../storage/disk/held-files';
 import { RESERVE_PATH } from '../../../storage/disk/reserve';
@@ -15,6 +16,7 @@ import type {
   StoredLog,
   StoreIdentity,
 } from '../../../storage/types';
+import { EntryKind } from '../../../storage/types';
 import { SimulatedDisk } from '../disk/disk';
 import { noDiskFaults } from '../disk/faults';
 import { drawScanner } from '../disk/windows';
@@ -406,6 +408,10 @@ export class StorageWorld {
       return `${title}: reported ${index} stored before the term and vote that were saved before it`;
     });
     const atRisk = model.entries.slice(log.durableIndex, index);
+    check(
+      !atRisk.some(({ bytes, kind }) => kind === EntryKind.batch && isControl(bytes, 0)),
+      () => `${title}: a marker is at risk`,
+    );
     const sizeBytes = atRisk.reduce((sum, { bytes }) => sum + bytes.length, 0);
     check(sizeBytes <= sizeBytesMax, () => `${title}: ${sizeBytes} bytes at risk, at most ${sizeBytesMax}`);
     const ageMs = this.scheduler.nowMs - model.takenMs[log.durableIndex]!;
