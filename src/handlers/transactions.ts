@@ -2,6 +2,7 @@
 import { ErrorCode } from '../../protocol';
 import type { JoiningClient } from '../coordinator/transaction/joining';
 import type { Partition, TransactionalWriter, Verification } from '../partition/types';
+import type { RespondWhen } from '../replicated/machine';
 import type { BrokerServices } from './handler';
 
 /** One batch of a transaction, before it is appended. */
@@ -47,14 +48,19 @@ export function joinPartitions(
   });
   // If this disk has the only copy, a later write always follows the coordinator's write on it: no sync is
   // needed first.
-  const respondWhen = joining.every(({ partition }) => partition.isOnlyCopy) ? 'placed' : 'committed';
-  const request = { transactionalId, producerId, producerEpoch, respondWhen, client, partitions } as const;
-  broker.joinTransaction(request, (errorCodes) => {
-    for (const [nth, at] of requested.entries()) {
-      joined[at] = { ...joined[at]!, errorCode: errorCodes[nth]! };
-    }
-    done(joined);
-  });
+  const areOnlyCopies = (): boolean => joining.every(({ partition }) => partition.isOnlyCopy);
+  const join = (respondWhen: RespondWhen): void => {
+    const request = { transactionalId, producerId, producerEpoch, respondWhen, client, partitions };
+    broker.joinTransaction(request, (errorCodes) => {
+      // A partition may have got followers while the coordinator waited.
+      if (respondWhen === 'placed' && !areOnlyCopies()) return join('committed');
+      for (const [nth, at] of requested.entries()) {
+        joined[at] = { ...joined[at]!, errorCode: errorCodes[nth]! };
+      }
+      done(joined);
+    });
+  };
+  join(areOnlyCopies() ? 'placed' : 'committed');
 }
 
 /** Clients below v2 (InitProducerId: v4) do not know PRODUCER_FENCED. */

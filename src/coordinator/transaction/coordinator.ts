@@ -503,17 +503,10 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   #end(led: Led, ending: Ending): void {
     if (ending.markers !== null || ending.isOver) return;
     const { brokers, host, logger } = this.#options;
-    const respondWhen = led.log.isOnlyCopy ? 'placed' : 'committed';
-    const context = {
-      respondWhen,
-      brokers,
-      clock: host.monotonic,
-      logger,
-      retryMs: this.#settings.retryMs,
-    } as const;
+    const context = { brokers, clock: host.monotonic, logger, retryMs: this.#settings.retryMs };
     const written = (): void => this.#complete(led, ending);
     ending.markers = new Markers(ending.transaction, led.log.leaderEpoch, context, written);
-    ending.markers.send();
+    ending.markers.send(led.log.isOnlyCopy ? 'placed' : 'committed');
   }
 
   /** Waiting requests continue before the record is committed: their own records come after it. */
