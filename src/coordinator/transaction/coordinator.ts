@@ -503,10 +503,17 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   #end(led: Led, ending: Ending): void {
     if (ending.markers !== null || ending.isOver) return;
     const { brokers, host, logger } = this.#options;
-    const context = { brokers, clock: host.monotonic, logger, retryMs: this.#settings.retryMs };
-    const written = (): void => this.#complete(led, ending);
-    ending.markers = new Markers(ending.transaction, led.log.leaderEpoch, context, written);
-    ending.markers.send(led.log.isOnlyCopy ? 'placed' : 'committed');
+    const { retryMs } = this.#settings;
+    const write = (respondWhen: RespondWhen): void => {
+      const context = { respondWhen, brokers, clock: host.monotonic, logger, retryMs };
+      ending.markers = new Markers(ending.transaction, led.log.leaderEpoch, context, () => {
+        // Followers that the log has got meanwhile could commit the next record before this disk has the markers.
+        if (respondWhen === 'placed' && !led.log.isOnlyCopy && !ending.isOver) write('committed');
+        else this.#complete(led, ending);
+      });
+      ending.markers.send();
+    };
+    write(led.log.isOnlyCopy ? 'placed' : 'committed');
   }
 
   /** Waiting requests continue before the record is committed: their own records come after it. */

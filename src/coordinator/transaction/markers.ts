@@ -15,6 +15,7 @@ export interface MarkersContext {
   readonly logger: Logger;
   /** Backoff before the first retry; it doubles with each further retry. */
   readonly retryMs: number;
+  readonly respondWhen: RespondWhen;
 }
 
 /** Does this response end the work for its partition? */
@@ -63,8 +64,7 @@ export class Markers {
     return this.#missing;
   }
 
-  /** @param respondWhen  For the first attempt only: by the time of a retry, the coordinator's log may have followers. */
-  send(respondWhen: RespondWhen): void {
+  send(): void {
     this.#timer = null;
     const byLeader = new Map<number, TopicPartition[]>();
     const unknown: TopicPartition[] = [];
@@ -74,7 +74,7 @@ export class Markers {
       else if (leaderId >= 0) byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), partition]);
     }
     this.#underWay = byLeader.size + 1;
-    for (const [leaderId, partitions] of byLeader) this.#request(leaderId, partitions, respondWhen);
+    for (const [leaderId, partitions] of byLeader) this.#request(leaderId, partitions);
     if (unknown.length === 0) return this.#responded();
     this.#context.brokers.findDeleted(unknown, (deleted) => {
       for (const partition of deleted) this.#done(partition);
@@ -88,7 +88,7 @@ export class Markers {
     this.#timer?.cancel();
   }
 
-  #request(leaderId: number, partitions: readonly TopicPartition[], respondWhen: RespondWhen): void {
+  #request(leaderId: number, partitions: readonly TopicPartition[]): void {
     const { producerEpoch, producerId, state, transactionVersion } = this.#transaction;
     const topics = new Map<string, number[]>();
     for (const { topic, partition } of partitions)
@@ -105,7 +105,8 @@ export class Markers {
         },
       ],
     };
-    this.#context.brokers.writeTxnMarkers(leaderId, request, respondWhen, (response) => {
+    const { respondWhen, brokers } = this.#context;
+    brokers.writeTxnMarkers(leaderId, request, respondWhen, (response) => {
       if (this.#isOver) return;
       for (const { name: topic, partitions: results } of response?.markers[0]?.topics ?? []) {
         for (const { partitionIndex: partition, errorCode } of results) {
@@ -141,7 +142,7 @@ export class Markers {
       this.#written();
       return;
     }
-    this.#timer = this.#context.clock.after(this.#pauseMs, () => this.send('committed'));
+    this.#timer = this.#context.clock.after(this.#pauseMs, () => this.send());
     this.#pauseMs = Math.min(this.#pauseMs * 2, PAUSE_MS_MAX);
   }
 }

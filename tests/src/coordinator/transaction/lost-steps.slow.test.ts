@@ -76,7 +76,7 @@ test.each([true, false])('write caching keeps the marker of a transaction (commi
 test.each([5, 6, 7])(
   'a marker that is retried after the coordinator has got followers is awaited (seed %i)',
   async (seed) => {
-    const { cluster, diskOf, move, replicaOn, writer } = await begin([[5]], seed);
+    const { cluster, diskOf, move, replicaOn, values, writer } = await begin([[5]], seed);
     cluster.crash(5);
     await cluster.pass(100);
     expect(await writer.commit()).toBe('NONE');
@@ -91,7 +91,10 @@ test.each([5, 6, 7])(
     diskOf(4).isStalled = true;
     await cluster.pass(50);
     // The followers could commit the end of the transaction, and a power cut would then lose only the marker.
-    expect([records.endOffset, records.highWatermark, state.endOffset]).toEqual([2, 1, endOffset]);
+    expect([records.endOffset > 1, records.highWatermark, state.endOffset]).toEqual([true, 1, endOffset]);
+    diskOf(4).isStalled = false;
+    await cluster.eventually(() => state.highWatermark > endOffset);
+    expect(await values()).toBe('a');
   },
 );
 
