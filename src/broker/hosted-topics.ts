@@ -1,6 +1,6 @@
 /** Keeps the replicas and coordinators of this broker in line with the metadata image. */
 import type { BrokerConfig } from '../config/broker-config';
-import { topicConfigResolver } from '../config/topic-config';
+import { type TopicConfig, topicConfigResolver } from '../config/topic-config';
 import type { Host } from '../host/host';
 import { TurnQueue } from '../host/turn-queue';
 import type { PartitionName } from '../metadata/controller/changes';
@@ -166,7 +166,7 @@ export class HostedTopics {
         if (replica !== undefined && isSuperseded(replica.log, partition)) this.#release(replica);
         else this.#retarget(topic, partition);
       }
-      registry.configure(topic.id, this.#resolveConfig(topic.configs));
+      registry.configure(topic.id, this.#configOf(topic));
       for (const { index } of this.#localPartitions(topic)) {
         if (registry.get(topic.id, index) === undefined) this.#open(topic.id, index, () => {});
       }
@@ -238,8 +238,7 @@ export class HostedTopics {
   configureAll(): void {
     const { config, image, registry } = this.#options;
     this.#resolveConfig = topicConfigResolver(config);
-    for (const topic of image().topicsById.values())
-      registry.configure(topic.id, this.#resolveConfig(topic.configs));
+    for (const topic of image().topicsById.values()) registry.configure(topic.id, this.#configOf(topic));
   }
 
   /** `done` when this broker knows a leader of the partition, or when none can be expected. */
@@ -292,7 +291,7 @@ export class HostedTopics {
     const { floor, replicas } = assignment;
     // A replica that was on this broker before has lost the terms that it knew.
     const epochFloor = floor?.term ?? partition.epochFloor;
-    const config = this.#resolveConfig(topic.configs);
+    const config = this.#configOf(topic);
     const spec = { topicId: topic.id, topicName: topic.name, index, replicas, voters, config, epochFloor };
     const fullDiskUse = topic.isInternal ? 'half' : 'none';
     registry.create({ ...spec, assignment, fullDiskUse }, (error) => {
@@ -313,6 +312,12 @@ export class HostedTopics {
         `${name} has no leader: its only replica was on an earlier disk of this broker. Start the broker on that disk, or give the records up with: pyralog cluster abandon ${topic.name} --partitions ${index}`,
       );
     }
+  }
+
+  /** A coordinator acts on its records once they are acknowledged, so internal topics are never cached. */
+  #configOf({ configs, isInternal }: TopicImage): TopicConfig {
+    const config = this.#resolveConfig(configs);
+    return isInternal && config.writeCaching !== null ? { ...config, writeCaching: null } : config;
   }
 
   /**

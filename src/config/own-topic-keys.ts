@@ -15,7 +15,7 @@ export const ownTopicRows: readonly Row[] = [
     'BOOLEAN',
     'false',
     '',
-    'Acknowledges records before they are on stable storage. A crash may lose what write.caching.max.ms and write.caching.max.bytes allow. Applies only to topics with one replica.',
+    'Acknowledges records before they are on stable storage. A crash may lose what write.caching.max.ms and write.caching.max.bytes allow. Applies only to topics with one replica, and never to internal topics.',
   ],
   [
     'write.caching.max.bytes',

@@ -7,12 +7,12 @@ import type { Random } from '../host/host';
 
 /**
  * `segment.jitter.ms` is random for each log, so that logs that were created together do not begin new
- * segments together. With several replicas there is no write caching: a follower that lost what it had
- * acknowledged could not be detected.
+ * segments together. There is no write caching unless this broker is the only one with the partition: a
+ * follower that lost what it had acknowledged could not be detected.
  */
 export function logConfigOf(
   config: TopicConfig,
-  replicaCount: number,
+  isAlone: boolean,
   random: Pick<Random, 'below'>,
   fullDiskUse: FullDiskUse = 'none',
 ): LogConfig {
@@ -24,7 +24,7 @@ export function logConfigOf(
   return {
     segmentSizeBytesMax: config.segmentSizeBytes,
     segmentAgeMsMax: ageMsMax - (jitterMs > 0 ? random.below(jitterMs) : 0),
-    writeCaching: replicaCount === 1 ? config.writeCaching : null,
+    writeCaching: isAlone ? config.writeCaching : null,
     fullDiskUse,
   };
 }

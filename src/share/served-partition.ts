@@ -252,14 +252,22 @@ export class ServedPartition {
     });
   }
 
-  /** After a recovery, the state may refer to lost records. The group would skip the new records at their offsets. */
+  /**
+   * After a recovery, or a crash with write caching, the state may refer to lost records. The group would skip the new
+   * records at their offsets.
+   */
   #readState(done: (response: StateResult<'read'>) => void): void {
     const { leaderEpoch, log, place } = this;
     const { states } = this.#options;
-    if (leaderEpoch < RECOVERY_TERM_GAP) return states.request('read', place, { leaderEpoch }, done);
+    const isCached = log.config.writeCaching !== null;
+    if (leaderEpoch < RECOVERY_TERM_GAP && !isCached)
+      return states.request('read', place, { leaderEpoch }, done);
     states.request('summarize', place, null, ({ errorCode, errorMessage, found }) => {
       if (found === null) return done({ errorCode, errorMessage, found });
-      const { endOffset } = log.endOffsetForEpoch(lastEpochBeforeJump(found.leaderEpoch));
+      // With write caching, a log can lose its end between any two epochs.
+      const { endOffset } = log.endOffsetForEpoch(
+        isCached ? found.leaderEpoch : lastEpochBeforeJump(found.leaderEpoch),
+      );
       // Epoch 0: no leader has used the state since its start offset was set.
       const hasJumped = found.leaderEpoch > 0 && endOffset >= 0;
       const truncation = hasJumped ? { leaderEpoch: found.leaderEpoch, endOffset } : undefined;

@@ -246,7 +246,8 @@ export class PartitionRegistry implements Partitions {
     }
     const { host, store, driver, self, logger } = this.#context;
     const key = { topicId, partition: index };
-    const logConfig = logConfigOf(spec.config, spec.replicas.length, host.random, spec.fullDiskUse);
+    const isAlone = spec.replicas.length === 1 && spec.replicas[0] === self.nodeId;
+    const logConfig = logConfigOf(spec.config, isAlone, host.random, spec.fullDiskUse);
     const found = store.log(key);
     if (found !== undefined) store.configure(found, logConfig);
     assert(spec.voters !== undefined || spec.replicas.length === 1);

@@ -136,7 +136,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     this.#config = config;
     const { store, host } = this.#context;
     const { fullDiskUse } = this.log.config;
-    store.configure(this.log, logConfigOf(config, this.replicas.length, host.random, fullDiskUse));
+    store.configure(this.log, logConfigOf(config, this.membership.isAlone, host.random, fullDiskUse));
     this.mark();
   }
 

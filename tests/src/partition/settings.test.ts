@@ -7,7 +7,7 @@ function segmentAgeMsMax(
   drawn: (bound: number) => number,
 ): number {
   const config = resolveTopicConfig(new Map(Object.entries(configs)), defaultBrokerConfig());
-  return logConfigOf(config, 1, { below: drawn }).segmentAgeMsMax;
+  return logConfigOf(config, true, { below: drawn }).segmentAgeMsMax;
 }
 
 test('segment.jitter.ms shortens the age limit of a segment, at most to 0', () => {
