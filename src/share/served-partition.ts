@@ -259,7 +259,7 @@ export class ServedPartition {
   #readState(done: (response: StateResult<'read'>) => void): void {
     const { leaderEpoch, log, place } = this;
     const { states } = this.#options;
-    const isCached = log.config.writeCaching !== null;
+    const isCached = (log.config?.writeCaching ?? null) !== null;
     if (leaderEpoch < RECOVERY_TERM_GAP && !isCached)
       return states.request('read', place, { leaderEpoch }, done);
     states.request('summarize', place, null, ({ errorCode, errorMessage, found }) => {
