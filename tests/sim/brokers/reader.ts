@@ -190,19 +190,23 @@ export class Reader extends SimulatedClient {
     }
   }
 
-  /** The controller may move a replica at any time, so each retry looks up where the replicas are now. */
+  /** The controller may move a replica and retention may delete records at any time, so each retry looks both up again. */
   async #readReplicas(topicName: string, index: number, view: TopicView, bounds: Bounds): Promise<void> {
     const { topicId } = view;
     const ledger = this.scene.ledger.partition(topicName, { topicId, index });
     const readIds = new Set<number>();
     let attempts = 0;
     await this.insist(async () => {
-      const { leaders, replicas } = attempts++ === 0 ? view : await this.steadyView(topicName);
-      const nodeIds = replicas[index];
+      const isRetry = attempts++ > 0;
+      const current = isRetry ? await this.steadyView(topicName) : view;
+      const nodeIds = current.replicas[index];
       if (nodeIds === undefined) throw new LostError(`${ledger.name} is not known there`);
+      const startOffset = isRetry
+        ? await this.listOffset(this.positionIn(topicName, current, index), EARLIEST)
+        : bounds.startOffset;
       for (const node of nodeIds.filter((nodeId) => !readIds.has(nodeId))) {
-        const at = { topicName, topicId, index, node, ledger, mayLag: node !== leaders[index] };
-        await this.readWhole(at, bounds.startOffset, bounds.endOffset, false);
+        const at = { topicName, topicId, index, node, ledger, mayLag: node !== current.leaders[index] };
+        await this.readWhole(at, startOffset, bounds.endOffset, false);
         readIds.add(node);
       }
     });
