@@ -44,7 +44,14 @@ export class History {
     const { nodes, operator, scene } = this;
     await operator.start(nodes);
     await within(scene, this.#producer.open(), () => 'a transaction begins');
-    const saved = { rewindLedgers: this.#checkpoint(), copy: await makeCopy(operator, nodes) };
+    const copy = (retriesLeft: number): Promise<Copy> =>
+      makeCopy(operator, nodes).catch((error: Error) => {
+        // Retention does not wait for a backup. With idle clients, it soon has nothing left to delete.
+        if (retriesLeft === 0 || !error.message.endsWith('they were deleted during the backup')) throw error;
+        operator.note(`the backup fails: ${error.message}`);
+        return copy(retriesLeft - 1);
+      });
+    const saved = { rewindLedgers: this.#checkpoint(), copy: await copy(2) };
     if (scene.world.random.chance(0.5))
       await within(scene, this.#producer.finish(), () => 'a transaction ends');
     return saved;
