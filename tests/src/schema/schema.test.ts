@@ -262,6 +262,14 @@ describe('Avro', () => {
     expect(() => codecOf(schema).decode(bytes, 'wire', payloadBudget(bytes.length))).toThrow(message);
   });
 
+  test.each(['{"type":"enum","name":"E","symbols":[]}', '{"type":"fixed","name":"F","size":1001}', '[]'])(
+    'no payload is generated if the last field has the type %s',
+    (type) => {
+      const text = `{"type":"record","name":"R","fields":[{"name":"last","type":${type}}]}`;
+      expect(generatePayload(new SeededRandom(1), new Parser(true, budget()).parse(text))).toBeNull();
+    },
+  );
+
   test('generated payloads keep their value through the readable style', () => {
     let checked = 0;
     for (let seed = 0; seed < 60; seed++) {

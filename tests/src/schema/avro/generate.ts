@@ -266,7 +266,7 @@ export function generatePayload(random: SeededRandom, root: AvroType): Buffer | 
       }
       writer.int(0);
     } else if (type.kind === 'enum' ? type.symbols.length === 0 : type.kind === 'fixed' && type.size > 1000)
-      steps = 0;
+      steps = -1;
     else writeScalar(random, writer, type);
   };
   const writer = new Writer();
