@@ -406,9 +406,9 @@ export interface Metadata {
   /** Removes a broker permanently. */
   unregisterBroker(request: { readonly brokerId: number }, done: (result: Result) => void): void;
   /**
-   * Makes the replica on `nodeId` the leader of a partition. NONE when it leads; REQUEST_TIMED_OUT if that is
-   * unknown after `timeoutMs`; PREFERRED_LEADER_NOT_AVAILABLE when it is unavailable, not in sync, or no longer
-   * preferred; UNKNOWN_TOPIC_OR_PARTITION when the topic has been deleted.
+   * Makes the replica on `nodeId` the leader of a partition. NONE when it has been elected, even if the leadership
+   * has moved on since; REQUEST_TIMED_OUT if that is unknown after `timeoutMs`; PREFERRED_LEADER_NOT_AVAILABLE when it
+   * is unavailable or not in sync; UNKNOWN_TOPIC_OR_PARTITION when the topic has been deleted.
    */
   electLeader(
     request: {

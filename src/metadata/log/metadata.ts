@@ -400,9 +400,11 @@ export class BrokerMetadata implements Metadata {
       if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       const { leaderEpoch, leaderId } = this.leadership(topicId, index);
       if (leaderId === nodeId) return ErrorCode.NONE;
+      if (!isMoved) return ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE;
+      // The old leader saw the election succeed. This broker's view, which may be old, only decides when to say so.
       const isOvertaken =
         partition.replicas[0] !== nodeId || (leaderId >= 0 && leaderEpoch > before.leaderEpoch);
-      return isMoved && !isOvertaken ? null : ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE;
+      return isOvertaken ? ErrorCode.NONE : null;
     };
     const goOn = (isMoved: boolean): void => {
       if (within.isOver) return;

@@ -11,14 +11,10 @@ test.each<[string, string, (cluster: MovingCluster) => Promise<unknown>]>([
     (cluster) =>
       cluster.request(1, DeleteTopicsRequest, DeleteTopicsResponse, 5, { topicNames: ['t'], timeoutMs }),
   ],
-  [
-    'another replica becomes the preferred one',
-    'PREFERRED_LEADER_NOT_AVAILABLE',
-    (cluster) => cluster.move([4, 5, 3]),
-  ],
+  ['another replica becomes the preferred one', 'NONE', (cluster) => cluster.move([4, 5, 3])],
   [
     'the leadership moves on',
-    'PREFERRED_LEADER_NOT_AVAILABLE',
+    'NONE',
     async (cluster) => expect(cluster.replicaOn(5)!.transferLeadership(3)).toBe(true),
   ],
 ])(
@@ -60,7 +56,33 @@ test('an election ends if the leadership has moved on before the old leader resp
   expect(results).toEqual([]);
   cluster.world.network.heal();
   await cluster.untilTrue(() => results.length > 0, 1_000);
-  expect(results).toEqual(['PREFERRED_LEADER_NOT_AVAILABLE']);
+  expect(results).toEqual(['NONE']);
+});
+
+test('an election succeeds although the broker first hears of an earlier one', async () => {
+  const cluster = await MovingCluster.with([[4, 5, 3]]);
+  await cluster.move([5, 4, 3]);
+  await cluster.settled();
+  const { metadata } = cluster.broker(2).services;
+  const results: string[] = [];
+  const request = { topicId: cluster.topic.id, index: 0, nodeId: 5, timeoutMs };
+  const before = metadata.leadership(request.topicId, 0);
+  cluster.cut(2, [3, 4, 5]);
+  metadata.electLeader(request, (errorCode) => results.push(errorName(errorCode)));
+  for (const [from, to] of [
+    [4, 3],
+    [3, 4],
+  ] as const) {
+    expect(cluster.replicaOn(from)!.transferLeadership(to)).toBe(true);
+    cluster.world.scheduler.runUntil(() => cluster.leaders.includes(to), 100_000);
+    await cluster.pass(5);
+  }
+  expect(metadata.leadership(request.topicId, 0).leaderEpoch).toBe(before.leaderEpoch);
+  expect(results).toEqual([]);
+  cluster.world.network.heal();
+  cluster.cut(2, [5]);
+  await cluster.untilTrue(() => results.length > 0, 1_000);
+  expect([results, cluster.leaders]).toEqual([['NONE'], [5]]);
 });
 
 test('the addition of a voter ends when another request removes the voter again', async () => {
