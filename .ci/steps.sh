@@ -27,7 +27,7 @@ step setup install 600 one 'npm ci'
 
 # The gate leaves out only slow tests that guard no stored data: those of the test, build and release programs, and the
 # worst requests. The longest have a step of their own, so that they can have a job of their own.
-of_programs='tests/(differential/|fuzz/|mutants/|programs|release/(build|ci-run|scripts)|sim/inspect|support/)'
+of_programs='tests/(differential/|fuzz/|mutants/|programs|release/(build|ci-run|scripts)|support/)'
 longest='tests/parity/|/(commands|backup|full-disk|cut-segment|descriptor-plan|listed-leaders|server/budgets|link-matrix|send-window|slow-volume|many-partitions|admin/verify|mirror/mirror|memory-estimate|test-controls/records|common/every-cut)[.]slow'
 worst='worst-(requests|listings)'
 
