@@ -408,7 +408,8 @@ export interface Metadata {
   /**
    * Makes the replica on `nodeId` the leader of a partition. NONE when it has been elected, even if the leadership
    * has moved on since; REQUEST_TIMED_OUT if that is unknown after `timeoutMs`; PREFERRED_LEADER_NOT_AVAILABLE when it
-   * is unavailable or not in sync; UNKNOWN_TOPIC_OR_PARTITION when the topic has been deleted.
+   * is unavailable or not in sync, or the old leader does not respond;
+   * UNKNOWN_TOPIC_OR_PARTITION when the topic has been deleted.
    */
   electLeader(
     request: {

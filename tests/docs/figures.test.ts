@@ -22,6 +22,13 @@ test('README.md has each row of the performance page in which Kafka is ahead', (
   expect(behind.map(([row]) => row).filter((row) => !readme.includes(row))).toEqual([]);
 });
 
+test('README.md has the range of the ratios to Kafka on rented volumes', () => {
+  const page = readFileSync('docs/reference/performance.md', 'utf8');
+  const [row] = /^\| that rate ÷ the rate of Kafka with its defaults .*/m.exec(page)!;
+  const ratios = row.match(/[\d.]+(?= ×)/g)!.map(Number);
+  expect(readFileSync('README.md', 'utf8')).toContain(`${Math.min(...ratios)} to ${Math.max(...ratios)} of`);
+});
+
 test('the published results are a whole headline run', () => {
   expect(Object.keys(results.measured)).toEqual(HEADLINE_SCENARIOS);
 });
