@@ -5,8 +5,11 @@ import { buildCode } from '../build-code';
 import { fetchJars, virtualMachine } from '../jvm';
 import type { Suite } from '../suite';
 
-const ARGUMENTS =
-  '--include orders.* --from-beginning --isolation-level read_committed --command-property metadata.max.age.ms=500';
+const ARGUMENTS = [
+  '--include orders.* --from-beginning --isolation-level read_committed --command-property metadata.max.age.ms=500',
+  // Before it rejoins, Kafka's consumer retries the commit of a deleted partition for this long (KAFKA-20959).
+  '--command-property max.poll.interval.ms=20000',
+].join(' ');
 
 /** Kafka's console consumer and ours follow the events of the parity test side by side, with the same arguments. */
 export const consumerEventsSuite: Suite = {
