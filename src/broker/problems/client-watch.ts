@@ -22,6 +22,9 @@ const ROUND_MS = 1_500;
 const ROUND_MS_PER_CONNECTION = 5;
 const ROUND_MS_MAX = 60_000;
 
+export const roundMsFor = (connectionCount: number): number =>
+  Math.min(ROUND_MS + ROUND_MS_PER_CONNECTION * connectionCount, ROUND_MS_MAX);
+
 const QUOTAS: Readonly<Record<string, string>> = {
   Produce: 'producer_byte_rate or request_percentage',
   Fetch: 'consumer_byte_rate or request_percentage',
@@ -123,13 +126,6 @@ export class ClientWatch implements ClientEvents, Watch {
     this.#timer?.cancel();
   }
 
-  get #roundMs(): number {
-    return Math.min(
-      ROUND_MS + ROUND_MS_PER_CONNECTION * this.broker.counters.clients.open.size,
-      ROUND_MS_MAX,
-    );
-  }
-
   /** The result of the next round may arrive late. */
   #isOverAfter(round: number): () => boolean {
     return () => this.#round > round + 2;
@@ -144,18 +140,21 @@ export class ClientWatch implements ClientEvents, Watch {
 
   #planRound(): void {
     if (this.#isClosed) return;
-    this.#timer ??= this.broker.host.monotonic.after(this.#roundMs, () => {
-      let isBusy = false;
-      this.guarded(() => {
-        this.#round++;
-        const nowMs = this.broker.host.monotonic.nowMs();
-        const results = this.#observers.map((observer) => observer.round(nowMs));
-        isBusy = this.broker.problems.review() || results.includes(true);
-      })(undefined);
-      this.#timer = null;
-      if (isBusy) this.#planRound();
-      // What the last round has seen is over.
-      else this.#round += 3;
-    });
+    this.#timer ??= this.broker.host.monotonic.after(
+      roundMsFor(this.broker.counters.clients.open.size),
+      () => {
+        let isBusy = false;
+        this.guarded(() => {
+          this.#round++;
+          const nowMs = this.broker.host.monotonic.nowMs();
+          const results = this.#observers.map((observer) => observer.round(nowMs));
+          isBusy = this.broker.problems.review() || results.includes(true);
+        })(undefined);
+        this.#timer = null;
+        if (isBusy) this.#planRound();
+        // What the last round has seen is over.
+        else this.#round += 3;
+      },
+    );
   }
 }

@@ -28,7 +28,7 @@ import {
   registerSchema,
   shareOffsets,
 } from './state';
-import { type Subject, TASKS, type Task } from './subject';
+import { PROBLEM_ROUND, type Subject, TASKS, type Task } from './subject';
 
 interface Setup {
   readonly target: Subject;
@@ -247,6 +247,11 @@ export const rows: Readonly<Record<string, Row>> = {
   ...Object.fromEntries(
     Object.keys(TASKS).map((task) => [task, plain(({ target }) => target.runTask(task as Task))]),
   ),
+  [PROBLEM_ROUND]: async ({ id, target }) => {
+    // The rounds continue only while a client may have a problem.
+    await target.succeed('InitProducerId', 4, [initProducer(id)]);
+    return () => target.runTask(PROBLEM_ROUND);
+  },
   'compaction of a small topic': async ({ target }) => {
     await fillLastChunk(target);
     await target.succeed('Produce', 11, [produce(COMPACTED_TOPIC, batchAt(0))]);

@@ -23,7 +23,7 @@ const FACTOR = 10;
 /** Less is one read of a replay, or a manifest that is too small to be split. */
 const DISK_BYTES_MIN = 256 << 10;
 /** The work of these depends on what other rows have changed since their last run. */
-const REPEATED_ROWS = /timestamp|^(checkpoint|compaction|idle|share|transaction timeouts)/;
+const REPEATED_ROWS = /timestamp|^(checkpoint|compaction|idle|search|share|transaction timeouts)/;
 
 interface Work {
   readonly blocks: Blocks;

@@ -1,5 +1,6 @@
 /** A simulated broker whose periodic tasks run only on request, and whose disk traffic is counted. */
 import type { RunningBroker } from '../../../src/broker/broker';
+import { roundMsFor } from '../../../src/broker/problems/client-watch';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import { ReplicatedStore } from '../../../src/services/registry/replicated/store';
 import { createWorld, SimulatedMachine } from '../../sim/host';
@@ -19,7 +20,10 @@ export const TASKS = {
   'share pruning': 'share.coordinator.state.topic.prune.interval.ms',
   'token expiry': 'delegation.token.expiry.check.interval.ms',
 } as const;
-export type Task = keyof typeof TASKS;
+/** Its interval has no setting, and depends on the number of connections. */
+export const PROBLEM_ROUND = 'search for problems';
+const PROBLEM_ROUND_MS = [0, 1, 2].map(roundMsFor);
+export type Task = keyof typeof TASKS | typeof PROBLEM_ROUND;
 const FIRST_INTERVAL_MS = 101;
 
 const CONFIG = {
@@ -139,15 +143,20 @@ export class Subject {
 
   /** Other timers run as usual, and count in the row of an idle broker. */
   #holdTasks(): void {
-    const { brokerTime } = this.machine.host;
+    const { brokerTime, monotonic } = this.machine.host;
     const after = brokerTime.after.bind(brokerTime);
-    this.#tasks.clear();
-    brokerTime.after = (delayMs, run, check) => {
-      const task = Object.keys(TASKS)[(check?.intervalMs ?? 0) - FIRST_INTERVAL_MS];
-      if (task === undefined) return after(delayMs, run, check);
+    const afterMonotonic = monotonic.after.bind(monotonic);
+    const hold = (task: string, run: () => void) => {
       this.#tasks.set(task, run);
       return { cancel: () => void this.#tasks.delete(task) };
     };
+    this.#tasks.clear();
+    brokerTime.after = (delayMs, run, check) => {
+      const task = Object.keys(TASKS)[(check?.intervalMs ?? 0) - FIRST_INTERVAL_MS];
+      return task === undefined ? after(delayMs, run, check) : hold(task, run);
+    };
+    monotonic.after = (delayMs, run) =>
+      PROBLEM_ROUND_MS.includes(delayMs) ? hold(PROBLEM_ROUND, run) : afterMonotonic(delayMs, run);
   }
 
   #countDiskBytes(): void {
