@@ -195,6 +195,12 @@
   differs: 'git archive[^]*not a git repository'
   internal: One case depends on the git history.
 
+- releases: 2c27d5b5
+  part: kubernetes
+  test: the values of earlier releases
+  differs: 'git show[^]*not a git repository'
+  internal: The case depends on the git history. Today's version of it also covers the values of this release.
+
 - releases: ff6f9f6b f9bbe1c9 6bcc529e
   part: kubernetes
   test: values that cannot work are rejected
@@ -302,3 +308,15 @@
   test: the HTTP API reads a topic, and names the partition that is missing
   differs: '"unavailable_partitions"[^]*"error_code": 50003,\n.*set allow_partial=true'
   conflict: A read from the start of a topic with an offline partition failed in 0.4.0, and succeeded in 0.5.0. The former is kept.
+
+- releases: 2c27d5b5
+  part: kafka-tools/client-settings.
+  test: kafka-console-consumer
+  differs: '^\+ +"metadata\.max\.age\.ms",\n$'
+  added: The console consumer applies metadata.max.age.ms, so it no longer warns about it.
+
+- releases: 2c27d5b5
+  part: console/server/transcripts
+  test: overview.txt
+  differs: '^- .*problems: \[ \{(\}| level: .warn., message: .Wrong password problem).*\n\+ .*problems: \[( \{ group: .g. \} )?\] \}\n$'
+  internal: The test invents events without a request. The overview lists real rejections and failed logins from the problems of clients.

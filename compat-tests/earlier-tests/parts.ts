@@ -29,7 +29,10 @@ const SUITES: readonly (readonly [file: string, program: string, ...args: string
   ...['pyralog', 'testing', 'prometheus', 'registry', 'standalone'].map(
     (name) => [`compat-tests/${name}/suite.ts`, 'run.ts', name] as const,
   ),
-  ...['kubernetes', 'testkit-python', 'testkit-java', 'testkit-go'].map(
+  ['compat-tests/kubernetes/suite.ts', 'kubernetes/run.ts'],
+  // Since 0.5.0, the other suites of this program build an image from the release's source, and start pods.
+  ['compat-tests/kubernetes/templates.ts', 'kubernetes/run.ts', 'templates'],
+  ...['testkit-python', 'testkit-java', 'testkit-go'].map(
     (name) => [`compat-tests/${name}/run.ts`, `${name}/run.ts`] as const,
   ),
   ...['first-steps', 'secured-cluster', 'node-tests', 'python-tests', 'java-tests'].map(

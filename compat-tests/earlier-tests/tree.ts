@@ -30,6 +30,12 @@ const BUILD_SCRIPTS = ['docker/build.mjs', 'docker/build/build.mjs'];
 const EDITS: readonly { path: string; from: RegExp; to: string }[] = [
   // The chart no longer puts quotation marks around these arguments in its YAML.
   { path: 'compat-tests/kubernetes/suite.ts', from: /port=8082\)"/, to: 'port=8082)\\b' },
+  // Later releases have more alerting rules. The cases of the earlier ones must still pass.
+  {
+    path: 'compat-tests/prometheus/alert-cases.ts',
+    from: /assert\.deepEqual\(new Set\(CASES.*/,
+    to: 'for (const [alert] of CASES) assert.ok(names?.includes(alert), alert);',
+  },
   // Since 0.4.0, `cluster restore` prints one more line.
   {
     path: 'docs/start/secured-cluster.md',
