@@ -309,13 +309,13 @@
   differs: '"unavailable_partitions"[^]*"error_code": 50003,\n.*set allow_partial=true'
   conflict: A read from the start of a topic with an offline partition failed in 0.4.0, and succeeded in 0.5.0. The former is kept.
 
-- releases: 2c27d5b5
+- releases: ff6f9f6b f9bbe1c9 6bcc529e 2c27d5b5
   part: kafka-tools/client-settings.
   test: kafka-console-consumer
   differs: '^\+ +"metadata\.max\.age\.ms",\n$'
   added: The console consumer applies metadata.max.age.ms, so it no longer warns about it.
 
-- releases: 2c27d5b5
+- releases: f9bbe1c9 6bcc529e 2c27d5b5
   part: console/server/transcripts
   test: overview.txt
   differs: '^- .*problems: \[ \{(\}| level: .warn., message: .Wrong password problem).*\n\+ .*problems: \[( \{ group: .g. \} )?\] \}\n$'
