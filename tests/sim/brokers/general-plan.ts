@@ -50,7 +50,20 @@ export function drawGeneralPlan(seed: number): Plan {
   const focus = drawFocus(random);
   const plan =
     focus === null ? drawMixedPlan(seed) : drawPlanWith(seed, (feature) => chanceIn(focus, feature), true);
-  return withOperator(plan, random);
+  return withOperator(seed % 2 === 0 ? plan : withIgnoredCaching(plan), random);
+}
+
+/**
+ * Write caching must have no effect on a replicated topic, even while its replicas move or are rebuilt. It stays off if a
+ * partition can have a single replica, because the checks allow no loss.
+ */
+function withIgnoredCaching(plan: Plan): Plan {
+  if (plan.movedFactors?.includes(1)) return plan;
+  const caching = { 'write.caching': 'true', 'write.caching.max.ms': '60000' };
+  const topics = plan.topics.map((topic) =>
+    topic.replicas === 1 ? topic : { ...topic, configs: { ...topic.configs, ...caching } },
+  );
+  return { ...plan, topics };
 }
 
 /** The plan of a seed without a focus. */

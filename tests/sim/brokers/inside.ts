@@ -40,6 +40,7 @@ export class InsideCheck {
     const { log, membership } = partition as PartitionReplica;
     if ((membership.member?.isPaused !== false || log.isDropped) && partition.checkReplica(-1) !== 0) return;
     checkTransactions(nodeId, partition as PartitionReplica);
+    checkStored(nodeId, partition as PartitionReplica);
     if (partition.isLeader) checkTail(nodeId, partition as PartitionReplica);
     const { endOffset, highWatermark, leaderEpoch, startOffset } = partition;
     const seen = this.#seen.get(partition);
@@ -109,6 +110,14 @@ function checkTransactions(nodeId: number, { name, producers }: PartitionReplica
     );
     markerOffset = lastOffset;
   }
+}
+
+/** Clients notice that a replicated partition acknowledges from memory only if a majority of its replicas crash at once. */
+function checkStored(nodeId: number, { log, name }: PartitionReplica): void {
+  check(
+    log.storedIndex <= log.durableIndex,
+    () => `durable: entry ${log.storedIndex} of ${name} counts as stored on node ${nodeId} before its fsync`,
+  );
 }
 
 /** A leader may send the entries in its memory at any time, so their buffers must not have been released. */
