@@ -140,7 +140,7 @@ function deletedTopicError(
 ): ErrorCode {
   if (!isByTopicId) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (topic === '') return ErrorCode.UNKNOWN_TOPIC_ID;
-  const successor = context.broker.metadata.image.topicsByName.get(topic);
+  const successor = findTopic(context, { topic });
   return successor?.partitions[partition] === undefined
     ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     : ErrorCode.INCONSISTENT_TOPIC_ID;

@@ -10,7 +10,7 @@ import type { TransactionCoordinator } from '../coordinator/transaction/types';
 import type { Host, Stream, StreamHandler } from '../host/host';
 import type { PartitionProblem } from '../metadata/availability';
 import type { MetadataRecord } from '../metadata/records';
-import type { Metadata } from '../metadata/types';
+import type { Metadata, MetadataImage } from '../metadata/types';
 import type { RecordConverter } from '../old-formats/converter';
 import type { FetchMemory } from '../partition/fetch-memory';
 import type { Lease, Partitions } from '../partition/types';
@@ -179,6 +179,8 @@ export interface RequestContext {
   readonly connection: ConnectionInfo;
   /** What the client may do. */
   readonly permissions: Permissions;
+  /** The metadata when the request was authorized. `findTopic` finds only topics that existed then. */
+  readonly arrival: MetadataImage;
   /** The request's frame. Retain it to use views of the frame after the response. */
   readonly lease: Lease;
   readonly broker: BrokerServices;

@@ -15,7 +15,6 @@ import {
   sizeBytesOf,
   zstdFrameAt,
 } from '../../protocol/batch';
-import type { MetadataImage } from '../metadata/types';
 import { validationOf } from '../partition/settings';
 import type { EarlyValidation, Partition } from '../partition/types';
 import { thisBroker } from '../security/principal';
@@ -29,9 +28,6 @@ import { handledLater, withPromise } from './with-promise';
 /** By the `records` of the request; null if no thread has seen any of them. */
 export type Validated = ReadonlyMap<Buffer, EarlyValidation> | null;
 
-/** See `findTopic`. undefined: the request has not waited. */
-export type Arrival = MetadataImage | undefined;
-
 /** A single request up to this size does not wait behind those of heavy clients. */
 const SMALL_SIZE_BYTES_MAX = 16 << 10;
 /** Against the frame's upper bound of 128 KiB for each block, which is twice the size of the blocks that franz-go writes. */
@@ -43,26 +39,20 @@ const SMALL_GZIP_SIZE_BYTES_MAX = 128 << 10;
 export function pipelined<Response>(
   request: ProduceRequest,
   context: RequestContext,
-  append: (
-    request: ProduceRequest,
-    context: RequestContext,
-    arrival: Arrival,
-    validated: Validated,
-  ) => Handled<Response>,
+  append: (request: ProduceRequest, context: RequestContext, validated: Validated) => Handled<Response>,
 ): Handled<Response> {
   const { order } = context.connection;
   let sizeBytes = 0;
   for (const { partitionData } of request.topicData)
     for (const { records } of partitionData) sizeBytes += records?.length ?? 0;
   const batches = sizeBytes < OFFLOADED_SIZE_BYTES_MIN ? null : offloadedBatches(request, context);
-  if (batches === null && !order.isPipelining) return append(request, context, undefined, null);
+  if (batches === null && !order.isPipelining) return append(request, context, null);
 
-  const arrival = context.broker.metadata.image;
   const previous = order.whenPipelineOrdered();
   const appendUnlessClosing = (validated: Validated): Handled<Response> => {
     // A failure with acks 0 closes the connection, and the requests behind it are dropped.
     if (order.isClosing) return { response: 'close' };
-    const appended = append(request, context, arrival, validated);
+    const appended = append(request, context, validated);
     if (appended.response === 'close') order.closePipeline();
     return appended;
   };

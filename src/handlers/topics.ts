@@ -2,7 +2,8 @@
 
 import { ErrorCode, zeroUuid } from '../../protocol';
 import { DIRECT_NETWORKS, isDirectClient } from '../config/direct-networks';
-import type { BrokerImage, LeadershipImage, MetadataImage, TopicImage } from '../metadata/types';
+import type { BrokerImage, LeadershipImage, TopicImage } from '../metadata/types';
+import { Operation, Resource } from '../security/authorizer/actions';
 import type { RequestContext } from './handler';
 
 /** A topic of a request: by id in versions with ids, else by name. */
@@ -13,23 +14,39 @@ export interface TopicReference {
 }
 
 /**
- * @param arrival  The image at the arrival of a request that may have waited since. A topic that was created meanwhile is
- *   not found, because the checks of the request, such as its authorization, have not covered it.
+ * The current state of a topic that existed when the request arrived. A topic that was created since is not found, even
+ * if it has the name of an earlier one, because the request's authorization and validation have not covered it.
  */
 export function findTopic(
-  { broker }: RequestContext,
+  { arrival, broker }: RequestContext,
   reference: TopicReference,
-  arrival?: MetadataImage,
 ): TopicImage | undefined {
-  const { image } = broker.metadata;
   const { topicId } = reference;
   const topic =
     topicId !== undefined && topicId !== zeroUuid
-      ? image.topicsById.get(topicId)
-      : image.topicsByName.get(reference.name ?? reference.topic ?? '');
-  if (topic === undefined || arrival === undefined || arrival === image) return topic;
-  return arrival.topicsById.has(topic.id) ? topic : undefined;
+      ? arrival.topicsById.get(topicId)
+      : arrival.topicsByName.get(reference.name ?? reference.topic ?? '');
+  const { image } = broker.metadata;
+  return topic === undefined || image === arrival ? topic : image.topicsById.get(topic.id);
 }
+
+/** Also finds a topic that was created after the request arrived, so the client's permission is checked again. */
+export function findVisibleTopic(
+  { broker, permissions }: RequestContext,
+  name: string,
+): TopicImage | undefined {
+  const topic = broker.metadata.image.topicsByName.get(name);
+  return topic && permissions.sees(Operation.describe, Resource.topic, name) ? topic : undefined;
+}
+
+/** A topic that was found before a wait; undefined if it has been deleted. */
+export const currentStateOf = ({ broker }: RequestContext, { id }: TopicImage): TopicImage | undefined =>
+  broker.metadata.image.topicsById.get(id);
+
+/** For listings, which filter the topics by the client's permissions or require a permission on the cluster. */
+export const allTopics = ({ broker }: RequestContext): TopicImage[] => [
+  ...broker.metadata.image.topicsByName.values(),
+];
 
 /**
  * Error code for a topic that does not exist.

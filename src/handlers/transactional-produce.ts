@@ -15,7 +15,6 @@ import {
 import type { JoiningClient } from '../coordinator/transaction/joining';
 import type { ProducerIdentity } from '../coordinator/transaction/types';
 import { TRANSACTION_STATE_TOPIC_NAME } from '../metadata/internal-topics';
-import type { MetadataImage } from '../metadata/types';
 import type { RequestContext } from './handler';
 import { whenInternalTopic } from './internal-topics';
 import { findTopic } from './topics';
@@ -66,13 +65,12 @@ export function joinBatches(
   request: ProduceRequest,
   { data }: TransactionalBatches,
   context: RequestContext,
-  arrival: MetadataImage,
   done: (joined: JoinedBatches) => void,
 ): void {
   const client = clientOf(context.header.apiVersion);
   const joining: (JoiningPartition & { readonly data: Data })[] = [];
   for (const reference of request.topicData) {
-    const topic = findTopic(context, reference, arrival);
+    const topic = findTopic(context, reference);
     for (const one of reference.partitionData) {
       const partition = topic && context.broker.partitions.get(topic.id, one.index);
       if (partition === undefined || !data.has(one)) continue;

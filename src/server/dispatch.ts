@@ -124,7 +124,15 @@ export function dispatcher(
     const headerVersion = isServed ? requestHeaderVersion(api.request, apiVersion) : 1;
     const header = decodeRequestHeader(frame.buffer, headerVersion, clientIds);
     const permissions = permissionsOf(connection, api.name);
-    const context: RequestContext = { header, connection, permissions, lease: frame, broker: services };
+    const arrival = services.metadata.image;
+    const context: RequestContext = {
+      header,
+      connection,
+      permissions,
+      arrival,
+      lease: frame,
+      broker: services,
+    };
     if (isAtController(context) && !controllerKeys.includes(apiKey))
       throw new RefusedRequestError(
         `${api.name} is not supported on a controller listener; connect to a broker`,

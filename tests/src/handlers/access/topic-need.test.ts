@@ -11,6 +11,7 @@ test('a topic is authorized by its name, and from the first version with ids by 
   const inVersion = (apiVersion: number) =>
     topicPermission(READ, 10)(null, {
       broker: broker.broker.services,
+      arrival: broker.broker.services.metadata.image,
       header: { apiVersion },
     } as RequestContext);
   expect([{ name: 'a' }, { topic: 'b' }, {}].map(inVersion(9))).toEqual(

@@ -20,6 +20,7 @@ export function handleFetch(
   } as InputOf<typeof FetchRequest>);
   const context = {
     broker: broker.services,
+    arrival: broker.services.metadata.image,
     header: { apiVersion },
     connection,
     permissions: {
