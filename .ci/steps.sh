@@ -20,7 +20,7 @@
 # a block of 10,000 seeds that is new each night.
 
 # The gate upgrades from this commit, and a nightly job from all earlier releases.
-last_release=d7dc1cae
+last_release=ca564bdb
 
 step setup programs 600 one '.ci/programs'
 step setup install 600 one 'npm ci'

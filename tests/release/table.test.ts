@@ -45,8 +45,8 @@ describe('the current row', () => {
   });
 });
 
-test('the table keeps the first seven releases', () => {
-  expect(releases.slice(0, 7).map(({ commit }) => commit)).toEqual([
+test('the table keeps the first eight releases', () => {
+  expect(releases.slice(0, 8).map(({ commit }) => commit)).toEqual([
     '69c7f60',
     '8038d06',
     'ff6f9f6b',
@@ -54,6 +54,7 @@ test('the table keeps the first seven releases', () => {
     '6bcc529e',
     '2c27d5b5',
     'd7dc1cae',
+    'ca564bdb',
   ]);
 });
 

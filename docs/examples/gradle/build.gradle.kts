@@ -10,8 +10,8 @@ dependencies {
 
     testImplementation("org.junit.jupiter:junit-jupiter:5.12.2")
     testRuntimeOnly("org.junit.platform:junit-platform-launcher")
-    testImplementation("pyralog:pyralog-junit:0.7.0")
-    testRuntimeOnly("pyralog:pyralog-executable:0.7.0:linux-x64")
+    testImplementation("pyralog:pyralog-junit:0.8.0")
+    testRuntimeOnly("pyralog:pyralog-executable:0.8.0:linux-x64")
 }
 
 tasks.test {

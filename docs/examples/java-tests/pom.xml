@@ -26,7 +26,7 @@
     <dependency>
       <groupId>pyralog</groupId>
       <artifactId>pyralog-spring</artifactId>
-      <version>0.7.0</version>
+      <version>0.8.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

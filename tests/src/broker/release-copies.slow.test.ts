@@ -52,10 +52,17 @@ const OPTIONS: Readonly<Record<string, (files: Files, directory: string) => Prom
   restored: fromDirectory,
   'second-backup': fromBackup,
   rewound: fromDirectory,
+  marked: fromDirectory,
 };
 
 /** These releases have only the first few of the kinds above. */
-const KIND_COUNTS: Readonly<Record<string, number>> = { '0.2.0': 3, '0.3.0': 5 };
+const KIND_COUNTS: Readonly<Record<string, number>> = {
+  '0.2.0': 3,
+  '0.3.0': 5,
+  '0.4.0': 7,
+  '0.5.0': 7,
+  '0.6.0': 7,
+};
 
 async function topicLines({ bootstrapServers }: Broker): Promise<string[]> {
   const retry = { retries: 100, initialRetryTime: 50, maxRetryTime: 500 };
@@ -157,6 +164,7 @@ test("version 1 of a cluster's backup is restored completely", async () => {
 });
 
 test.each([
+  ['release-0.7.0/backup', 5],
   ['release-0.6.0/backup', 5],
   ['release-0.5.0/backup', 5],
   ['release-0.4.0/backup', 5],
