@@ -1,4 +1,5 @@
 /** A client's connection to one broker. It negotiates versions; responses arrive in request order. */
+
 import { connect, type Socket } from 'node:net';
 import {
   ApiVersionsRequest,
@@ -16,6 +17,7 @@ import {
   type ValueOf,
 } from '../../protocol';
 import type { MonotonicClock } from '../host/host';
+import { withSocketOptions } from '../host/node/socket-options';
 import { version } from '../version';
 import { AuthenticationError, BrokerConnectionError } from './errors';
 
@@ -36,7 +38,6 @@ export interface ClientSocket {
   cork(): void;
   uncork(): void;
   destroy(): unknown;
-  setNoDelay(isOn: boolean): unknown;
   /** Closes when everything is sent. */
   destroySoon(): void;
 }
@@ -106,7 +107,6 @@ export class ClientConnection {
   ) {
     this.#socket = socket;
     this.#options = options;
-    socket.setNoDelay(true);
     socket.on('data', (chunk) => this.#read(chunk));
     socket.on('error', (error) => this.#fail('CLOSED', error.message));
     socket.on('close', () => this.#fail('CLOSED', 'the broker closed the connection'));
@@ -367,7 +367,7 @@ export function whenConnected<S extends Socket>(
           : new BrokerConnectionError(code, `Cannot reach ${at}: ${reasonOf(error)}`),
       );
     };
-    socket.once('error', failed);
+    withSocketOptions(socket).once('error', failed);
     socket.once(event, () => {
       clearTimeout(timer);
       socket.off('error', failed);

@@ -82,8 +82,6 @@ export class InProcessSocket extends Duplex {
     return this;
   }
 
-  setNoDelay(): void {}
-
   destroySoon(): void {
     this.end(() => this.destroy());
   }

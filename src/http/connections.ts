@@ -2,8 +2,10 @@
  * Bounds the connections of a port without refusing a new one, which may be a probe. At the limit, the address with the
  * most idle connections loses the one that has been idle for longest. The limit on requests ensures that some are idle.
  */
+
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { withSocketOptions } from '../host/node/socket-options';
 
 /** Node parses pipelined requests as fast as they arrive. */
 const PIPELINED_REQUESTS_MAX = 128;
@@ -35,7 +37,7 @@ export class Connections {
   }
 
   watch(server: Server): void {
-    server.prependListener('connection', (socket: Socket) => this.#add(socket));
+    server.prependListener('connection', (socket: Socket) => this.#add(withSocketOptions(socket)));
     server.prependListener('request', (request, response) => {
       if (response.socket === null) this.#addPipelined(request, response);
     });

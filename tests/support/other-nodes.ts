@@ -16,7 +16,13 @@ const COMPUTING = [
   'tests/src/(cluster|coordinator|metadata|partition|replicated|share)/',
 ];
 
-const INTERNALS = ['-internals.test', 'secured-reads', 'borrowed-records', 'batch/compression/'];
+const INTERNALS = [
+  '-internals.test',
+  'socket-options',
+  'secured-reads',
+  'borrowed-records',
+  'batch/compression/',
+];
 
 interface JestResult {
   readonly numPassedTests: number;

@@ -1,6 +1,8 @@
 /** An HTTP client for any schema registry with Confluent's API. */
+
 import type { Agent, IncomingMessage } from 'node:http';
 import type { TlsSettings } from '../../host/host';
+import { withSocketOptions } from '../../host/node/socket-options';
 import type { SchemaType } from '../../schema/format';
 import { version } from '../../version';
 
@@ -237,7 +239,7 @@ export class RegistryClient {
       ...(authorization === null ? {} : { authorization }),
     };
     const path = url.pathname.replace(/\/+$/, '') + target;
-    const request = http.request(url, { agent, headers, method, path });
+    const request = http.request(url, { agent, headers, method, path }).on('socket', withSocketOptions);
     let timeout: Error | null = null;
     // One deadline for connecting, sending and reading.
     const timer = setTimeout(() => {

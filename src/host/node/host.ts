@@ -17,6 +17,7 @@ import { ownersFiles } from './owners-files';
 import { checkTls, connectSecurely, createSecureServer, type Handshake } from './secure-server';
 import { checkNotShadowed } from './shadowed-port';
 import { sharedLookup } from './shared-lookup';
+import { withSocketOptions } from './socket-options';
 import { type ClusterServices, NodeStream, socketReadingInto } from './stream';
 import { tryHandshake } from './trial-handshake';
 import { nodeTurns } from './turns';
@@ -24,12 +25,6 @@ import { web } from './web';
 
 /** The longest delay of setTimeout. With a longer one Node calls back at once. */
 const timeoutMsMax = 2 ** 31 - 1;
-
-/**
- * An idle connection is probed after this time. The peer may have silently lost power or its network, and
- * firewalls drop connections that are idle for a few minutes.
- */
-const KEEP_ALIVE_MS = 120_000;
 
 const { hrtime } = realProcess;
 const [originS, originNs] = hrtime();
@@ -122,15 +117,12 @@ function nodeNetwork(onAccepted: () => void): Network {
     listen({ host, port, tls = null, isTlsOptional = false }, accept, done) {
       const open = (): OpenedServer => {
         if (tls === null) return openServer(accepted);
-        return (isTlsOptional ? createMixedServer : createSecureServer)(
-          tls,
-          socketOptions,
-          shakingHands,
-          () => Date.now(),
+        return (isTlsOptional ? createMixedServer : createSecureServer)(tls, {}, shakingHands, () =>
+          Date.now(),
         );
       };
       const accepted = (socket: Socket): void => {
-        const stream = new NodeStream(nextStreamId++, socket, clusterServices);
+        const stream = new NodeStream(nextStreamId++, withSocketOptions(socket), clusterServices);
         const handler = accept(stream);
         if (handler === null) {
           socket.destroy();
@@ -140,7 +132,7 @@ function nodeNetwork(onAccepted: () => void): Network {
         stream.startAccepted(handler);
       };
       const shakingHands = (socket: Socket): Handshake | null => {
-        const stream = new NodeStream(nextStreamId++, socket, clusterServices);
+        const stream = new NodeStream(nextStreamId++, withSocketOptions(socket), clusterServices);
         const handler = accept(stream);
         if (handler === null) return null;
         onAccepted();
@@ -158,7 +150,7 @@ function nodeNetwork(onAccepted: () => void): Network {
       });
     },
     connect({ host, port, timeoutMs, tls = null }, handler, done) {
-      const options = { host, port, lookup: lookupOnce, ...socketOptions };
+      const options = { host, port, lookup: lookupOnce };
       const connected = (): void => {
         clearTimeout(late);
         socket.off('error', failed);
@@ -181,12 +173,10 @@ function nodeNetwork(onAccepted: () => void): Network {
         tls === null
           ? socketReadingInto(handler, () => clusterServices.smallReads++).connect(options, connected)
           : connectSecurely(tls, options, connected);
-      socket.once('error', failed);
+      withSocketOptions(socket).once('error', failed);
     },
   };
 }
-
-const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS } as const;
 
 interface OpenedServer {
   readonly server: Server;
@@ -196,7 +186,7 @@ interface OpenedServer {
 
 /** Its sockets are paused, so that no data is read before the stream has the handler's buffer. */
 function openServer(onSocket: (socket: Socket) => void): OpenedServer {
-  const server = createServer({ pauseOnConnect: true, ...socketOptions });
+  const server = createServer({ pauseOnConnect: true });
   server.on('connection', onSocket);
   return { server, replace: null };
 }

@@ -1,5 +1,6 @@
 /** A server that accepts both TLS and plaintext clients on one port, and tells them apart by the first byte. */
-import { createServer, type Server, type ServerOpts, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
+import type { TlsOptions } from 'node:tls';
 import type { TlsSettings } from '../host';
 import { createSecureServer, type Handshake, type SecureServer } from './secure-server';
 
@@ -9,13 +10,13 @@ const TLS_HANDSHAKE = 0x16;
 /** @param accept  As for `createSecureServer`. A plaintext connection completes its handshake with the raw socket. */
 export function createMixedServer(
   settings: TlsSettings,
-  sockets: ServerOpts,
+  sockets: Pick<TlsOptions, 'handshakeTimeout'>,
   accept: (socket: Socket) => Handshake | null,
   nowMs: () => number,
 ): { readonly server: Server } & Pick<SecureServer, 'replace'> {
   const accepted = new WeakMap<Socket, Handshake>();
   const secure = createSecureServer(settings, sockets, (socket) => accepted.get(socket) ?? null, nowMs);
-  const server = createServer(sockets, (socket) => {
+  const server = createServer((socket) => {
     const handshake = accept(socket);
     if (handshake === null) {
       socket.destroy();

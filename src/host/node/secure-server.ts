@@ -1,6 +1,6 @@
 /** Node's TLS for the host: settings in Node's form, and a server that reports every handshake. */
-import type { ServerOpts, Socket } from 'node:net';
-import type { ConnectionOptions, SecureContextOptions, Server, TLSSocket } from 'node:tls';
+import type { Socket } from 'node:net';
+import type { ConnectionOptions, SecureContextOptions, Server, TLSSocket, TlsOptions } from 'node:tls';
 import { HANDSHAKE_ABANDONED, type TlsSettings } from '../host';
 import { isOfTls13, opensslCiphers } from './ciphers';
 import { changeRequestCert, socketBelow } from './socket-internals';
@@ -37,7 +37,7 @@ export interface SecureServer {
  */
 export function createSecureServer(
   settings: TlsSettings,
-  sockets: ServerOpts,
+  sockets: Pick<TlsOptions, 'handshakeTimeout'>,
   accept: (socket: Socket) => Handshake | null,
   nowMs: () => number,
 ): SecureServer {

@@ -120,7 +120,7 @@ export class NodeStream implements Stream {
   startAccepted(handler: StreamHandler): void {
     const moved = moveConnection(this.#socket, (options) => socketReadingInto(handler, this.#read, options));
     if (moved !== null) {
-      this.#socket = moved.socket.setNoDelay(true);
+      this.#socket = moved.socket;
       this.#handle = moved.handle;
     } else {
       const socket = this.#socket;

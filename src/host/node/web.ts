@@ -1,7 +1,9 @@
 /** HTTP requests of the broker. Node's HTTP modules are loaded on first use. */
+
 import type { IncomingMessage } from 'node:http';
 import type { Web, WebOptions } from '../host';
 import { clientOptions } from './secure-server';
+import { withSocketOptions } from './socket-options';
 
 const BODY_SIZE_BYTES_MAX = 4 * 1024 * 1024;
 const REDIRECTS_MAX = 5;
@@ -47,6 +49,7 @@ class Download {
         },
       };
       const request = send(url, { ...options, ...post }, (response) => this.#receive(url, response));
+      request.on('socket', withSocketOptions);
       request.on('error', (error) => this.#request === request && this.#end(error, null));
       this.#request = request;
       request.end(form?.body);

@@ -34,7 +34,7 @@ export function requireTls(server: Server, tls: CurrentTls, events: TlsEvents): 
     };
   };
   let { settings } = tls;
-  const sockets = { noDelay: true, handshakeTimeout: HANDSHAKE_TIMEOUT_MS };
+  const sockets = { handshakeTimeout: HANDSHAKE_TIMEOUT_MS };
   const secure = createSecureServer(settings, sockets, accept, events.nowMs);
   server.removeAllListeners('connection').on('connection', (raw: Socket) => {
     if (tls.settings !== settings) {

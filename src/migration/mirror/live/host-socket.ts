@@ -60,8 +60,6 @@ export class HostSocket implements ClientSocket, StreamHandler {
     this.#listeners[event] = listener;
   }
 
-  setNoDelay(): void {}
-
   cork(): void {}
 
   /** The last part of a request comes with a callback. */

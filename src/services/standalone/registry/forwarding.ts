@@ -1,9 +1,11 @@
 /** Passes the write requests of a follower to the elected writer. */
+
 import { request as plainRequest } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { TlsSettings } from '../../../host/host';
 import { clientOptions } from '../../../host/node/secure-server';
+import { withSocketOptions } from '../../../host/node/socket-options';
 import type { Api, ApiRequest, ApiResponse } from '../../../http/api';
 import { BODY_SIZE_BYTES_MAX, errorResponse } from '../../registry/api/http';
 import { RegistryErrorCode } from '../../registry/state/errors';
@@ -89,7 +91,7 @@ async function forward(
         signal,
         // With a new connection it is certain whether the request can have arrived.
         agent: false,
-      });
+      }).on('socket', withSocketOptions);
       const limit = (timeoutMs: number): void => {
         clearTimeout(timer);
         // One deadline for connecting, and one for the whole response.
