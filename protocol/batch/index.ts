@@ -35,6 +35,7 @@ export {
   thinBatch,
   writeHeader,
 } from './record-build';
+export { compareRecords, haveSameRecordBytes, type RecordComparison } from './record-comparison';
 export { NO_ID } from './record-survey';
 export { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './record-varint';
 export {
@@ -49,4 +50,4 @@ export {
 export { freeCompilerJobs, openCollectorFlag, setCompilerFlags } from './v8-internals';
 export { markLogAppendTime, validateBatch, validateSmallBatch, withAppendTime } from './validate';
 export { AppendErrorCode } from './validate-errors';
-export type { BatchContents, BatchResult, ValidateConfig } from './verdict';
+export type { BatchContents, BatchResult, ValidateConfig, ValidBatch } from './verdict';

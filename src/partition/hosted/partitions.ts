@@ -30,6 +30,7 @@ import type { RaftMembership } from '../raft/membership';
 import { raisedTo, recoveryFloor } from '../raft/recovered';
 import type { PartitionDriver } from '../replica/driver';
 import { type PartitionContext, PartitionReplica } from '../replica/partition';
+import { RetryChecks } from '../replica/retries';
 import type { SchemaChecker } from '../schema-check';
 import { logConfigOf } from '../settings';
 import type { ExtensiblePark, Partitions } from '../types';
@@ -165,6 +166,7 @@ export class PartitionRegistry implements Partitions {
       confirmTarget: options.confirmTarget ?? ((_partition, done) => done(true)),
       rebuilds: rebuilds ?? { want: () => assert.fail('there is no other broker to copy a log to') },
       replays: new ReplayLimits(host),
+      retryChecks: new RetryChecks(host),
       wake: (member) => this.#liveness.wake(member),
       onLeadershipChanged: (replica) => {
         const { member } = replica.membership;

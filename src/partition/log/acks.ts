@@ -57,6 +57,10 @@ export class Acks {
     return this.#entries.get(index);
   }
 
+  byOffset(offset: number): PendingEntry | undefined {
+    return this.#entries.byOffset(offset);
+  }
+
   /** Adds the next entry of the log. */
   add(entry: PendingEntry): void {
     this.#entries.push(entry);

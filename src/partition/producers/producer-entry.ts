@@ -99,18 +99,25 @@ export const copyEntry = (entry: ProducerEntry): ProducerEntry => ({
 
 export type ProducerResult =
   | { readonly kind: 'append' }
-  /** The batch is already in the log: succeed with these offsets. `timestamp` is that batch's largest. */
+  /** If the batch is a retry of `original`, it succeeds with the offsets of that. */
+  | { readonly kind: 'duplicate'; readonly original: RememberedBatch }
   | {
-      readonly kind: 'duplicate';
-      readonly firstOffset: number;
-      readonly lastOffset: number;
-      readonly timestamp: number;
-    }
-  | { readonly kind: 'refused'; readonly errorCode: AppendErrorCode; readonly errorMessage: string };
+      readonly kind: 'refused';
+      readonly errorCode: AppendErrorCode;
+      readonly errorMessage: string;
+      /** A batch of another length that begins with the same sequence. The result holds only for a retry of that. */
+      readonly original?: RememberedBatch;
+    };
+
+/** Whether a batch is a retry of the stored batches with which it was compared, by their first offsets. */
+export type Comparisons = ReadonlyMap<number, boolean>;
+export const NO_COMPARISONS: Comparisons = new Map();
 
 const APPEND: ProducerResult = { kind: 'append' };
 
-function refused(errorCode: AppendErrorCode, errorMessage: string): ProducerResult {
+type Rejection = Extract<ProducerResult, { kind: 'refused' }>;
+
+function refused(errorCode: AppendErrorCode, errorMessage: string): Rejection {
   return { kind: 'refused', errorCode, errorMessage };
 }
 
@@ -143,14 +150,17 @@ function checkMarker(entry: ProducerEntry, info: BatchInfo, marker: MarkerInfo):
   return APPEND;
 }
 
-function outOfOrder(info: BatchInfo, reason: string): ProducerResult {
+function outOfOrder(info: BatchInfo, reason: string): Rejection {
   return refused(
     AppendErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
     `producer ${info.producerId}, sequence ${info.baseSequence}: ${reason}`,
   );
 }
 
-function checkSequence(entry: ProducerEntry, info: BatchInfo): ProducerResult {
+const follows = (baseSequence: number, lastSequence: number): boolean =>
+  baseSequence === (lastSequence === SEQUENCE_MAX ? 0 : lastSequence + 1);
+
+function checkSequence(entry: ProducerEntry, info: BatchInfo, comparisons: Comparisons): ProducerResult {
   const { baseSequence } = info;
   // The producer is unknown, perhaps because retention removed its records: any sequence is accepted.
   if (entry.producerEpoch < 0) return APPEND;
@@ -158,8 +168,15 @@ function checkSequence(entry: ProducerEntry, info: BatchInfo): ProducerResult {
     return baseSequence === 0 ? APPEND : outOfOrder(info, 'a new epoch begins with 0');
   }
   const last = entry.batches.at(-1)?.lastSequence ?? -1;
-  const isNext = baseSequence === last + 1 || (baseSequence === 0 && last === SEQUENCE_MAX);
-  return isNext ? APPEND : outOfOrder(info, `the last one was ${last}`);
+  if (follows(baseSequence, last)) return APPEND;
+  const rejection = outOfOrder(info, `the last one was ${last}`);
+  const reused = entry.batches.filter((batch) => batch.baseSequence === baseSequence);
+  const original = reused.findLast(({ firstOffset }) => comparisons.get(firstOffset) !== false);
+  if (original !== undefined) return { ...rejection, original };
+  // The last batch may be a delayed request with a reused sequence, which its producer has long passed.
+  const isKnown =
+    reused.length > 0 || entry.batches.some(({ lastSequence }) => follows(baseSequence, lastSequence));
+  return isKnown ? APPEND : rejection;
 }
 
 /** Whether the producer may have written batches between its last one here and this one, which a restore removed. */
@@ -172,17 +189,25 @@ function followsRestore(entry: ProducerEntry, info: BatchInfo, restoredEndOffset
 }
 
 /**
- * Checks whether this batch may follow the state in `entry`.
+ * Checks whether this batch may follow the state in `entry`. A batch that reuses the sequence of a remembered one for other
+ * records is a new batch.
  *
  * @param restoredEndOffset  Where the log ended when a test restored it; -1 if it was not restored.
  */
-export function checkInfo(entry: ProducerEntry, info: BatchInfo, restoredEndOffset = -1): ProducerResult {
+export function checkInfo(
+  entry: ProducerEntry,
+  info: BatchInfo,
+  restoredEndOffset = -1,
+  comparisons = NO_COMPARISONS,
+): ProducerResult {
   if (info.marker !== null) return checkMarker(entry, info, info.marker);
   if (info.producerEpoch === entry.producerEpoch && info.baseSequence >= 0) {
-    for (const { baseSequence, lastSequence, firstOffset, lastOffset, timestamp } of entry.batches) {
-      if (baseSequence === info.baseSequence && lastSequence === info.lastSequence) {
-        return { kind: 'duplicate', firstOffset, lastOffset, timestamp };
-      }
+    // The newest comes first, because an older one with the same records belongs to an aborted transaction.
+    for (let at = entry.batches.length - 1; at >= 0; at--) {
+      const original = entry.batches[at]!;
+      if (original.baseSequence !== info.baseSequence || original.lastSequence !== info.lastSequence)
+        continue;
+      if (comparisons.get(original.firstOffset) !== false) return { kind: 'duplicate', original };
     }
   }
   if (info.producerEpoch < entry.producerEpoch) {
@@ -192,7 +217,7 @@ export function checkInfo(entry: ProducerEntry, info: BatchInfo, restoredEndOffs
     );
   }
   if (info.baseSequence >= 0) {
-    const result = checkSequence(entry, info);
+    const result = checkSequence(entry, info, comparisons);
     if (result !== APPEND && !followsRestore(entry, info, restoredEndOffset)) return result;
   }
   if (entry.transactionFirstOffset >= 0 && !info.isTransactional) {

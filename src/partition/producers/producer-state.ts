@@ -18,7 +18,7 @@ import {
 import { assert } from '../../base/assert';
 import { added, type GrowingList, NOTHING } from '../../base/lists';
 import type { ProducerDescription } from '../types';
-import type { BatchInfo, ProducerEntry, ProducerResult } from './producer-entry';
+import type { BatchInfo, Comparisons, ProducerEntry, ProducerResult } from './producer-entry';
 import { checkInfo, copyEntry, newEntry, noteInfo } from './producer-entry';
 import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES } from './producer-memory';
 import { decodeSnapshot, encodeSnapshot, newAbortedEncoder } from './producer-snapshot';
@@ -205,8 +205,13 @@ export class ProducerState {
   }
 
   /** Checks whether this batch may be appended to the log: see `checkInfo`. Changes nothing. */
-  check(info: BatchInfo, restoredEndOffset = -1): ProducerResult {
-    return checkInfo(this.lastOf(info.producerId) ?? newEntry(info.producerId), info, restoredEndOffset);
+  check(info: BatchInfo, restoredEndOffset = -1, comparisons?: Comparisons): ProducerResult {
+    return checkInfo(
+      this.lastOf(info.producerId) ?? newEntry(info.producerId),
+      info,
+      restoredEndOffset,
+      comparisons,
+    );
   }
 
   /** Epoch of the producer's last write in the appended view; -1 for an unknown producer. */

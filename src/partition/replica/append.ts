@@ -10,6 +10,7 @@ import {
   maxTimestampOf,
   stampBatch,
   type ValidateConfig,
+  type ValidBatch,
   validateSmallBatch,
   withAppendTime,
 } from '../../../protocol/batch';
@@ -25,7 +26,14 @@ import { Awaiting, type OutcomeListener } from '../log/pending';
 import { noteAppended } from '../log/recovery';
 import { Verifications } from '../log/verification';
 import { notAppended } from '../outcomes';
-import { type BatchInfo, infoOf, type ProducerResult } from '../producers/producer-entry';
+import {
+  type BatchInfo,
+  type Comparisons,
+  infoOf,
+  NO_COMPARISONS,
+  type ProducerResult,
+  type RememberedBatch,
+} from '../producers/producer-entry';
 import {
   ABORTED_TRANSACTION_BYTES,
   PRODUCER_BYTES,
@@ -45,6 +53,7 @@ import type {
   TransactionalWriter,
 } from '../types';
 import type { PartitionDriver } from './driver';
+import { isAborted, type RetryChecks } from './retries';
 
 /** The part of the partition that appends use. */
 export interface AppendSide {
@@ -55,7 +64,8 @@ export interface AppendSide {
 }
 
 export interface AppendContext extends ReplicaContext {
-  readonly driver: Pick<PartitionDriver, 'proposed' | 'uncommittedSizeBytes'>;
+  readonly driver: Pick<PartitionDriver, 'addUncommitted' | 'proposed' | 'uncommittedSizeBytes'>;
+  readonly retryChecks: RetryChecks;
   /** Appends are rejected above this many bytes of unapplied entries, across all partitions of the broker. */
   readonly uncommittedSizeBytesMax: number;
   /** The same for batches that `isExpanded`. Absent: only the other limit applies. */
@@ -74,6 +84,12 @@ export interface AwaitedCommand {
   /** -1: no timeout. */
   readonly timeoutMs: number;
   readonly done: (errorCode: ErrorCode) => void;
+}
+
+/** A batch that must be compared with a stored one before anything is decided. */
+interface Uncompared {
+  readonly info: BatchInfo;
+  readonly original: RememberedBatch;
 }
 
 /** Kafka returns these errors without the log start offset, because it has not looked at the log yet. */
@@ -148,7 +164,7 @@ export class Appends {
       this.#refuse(refusal, null, listener);
     } else if (isMarker) {
       if (this.#side.config.timestampType === 'LogAppendTime') markLogAppendTime(request.records);
-      this.#appendValid(request, request.records, headerOf(request.records, 0), -1, listener);
+      this.#appendValid(request, request.records, headerOf(request.records, 0), -1, listener, NO_COMPARISONS);
     } else if (typeof request.validated === 'object') {
       return this.#checkSchemas(request, request.validated, listener);
     } else {
@@ -161,7 +177,7 @@ export class Appends {
       const result = validateSmallBatch(records, validation, nowMs, apiVersion, validatedHereSizeBytesMax);
       if (result === null) return this.#appendLarge(request, listener);
       if (validation.reportsContents) return this.#checkSchemas(request, result, listener);
-      this.#appendValidated(request, result, config, nowMs, listener);
+      return this.#appendValidated(request, result, config, nowMs, listener, NO_COMPARISONS);
     }
     listener.ordered();
   }
@@ -197,13 +213,57 @@ export class Appends {
   }
 
   /** The leader may have changed meanwhile. */
-  #appendAfterWait(request: AppendRequest, result: BatchResult, listener: AppendListener): void {
+  #appendAfterWait(
+    request: AppendRequest,
+    result: BatchResult,
+    listener: AppendListener,
+    comparisons = NO_COMPARISONS,
+  ): void {
     const refusal = this.#refusal(request.acks);
     const nowMs = this.#nowMs();
     if (refusal === ErrorCode.NONE)
-      this.#appendValidated(request, withAppendTime(result, nowMs), this.#side.config, nowMs, listener);
-    else this.#refuse(refusal, null, listener);
+      return this.#appendValidated(
+        request,
+        withAppendTime(result, nowMs),
+        this.#side.config,
+        nowMs,
+        listener,
+        comparisons,
+      );
+    this.#refuse(refusal, null, listener);
     listener.ordered();
+  }
+
+  /** Starts the append again after the comparison, because the producer may have written on another connection meanwhile. */
+  #compare(
+    request: AppendRequest,
+    result: ValidBatch,
+    { info, original }: Uncompared,
+    listener: AppendListener,
+    comparisons: Comparisons,
+  ): void {
+    const { driver, retryChecks } = this.#context;
+    const { batch } = result;
+    const { leaderEpoch } = this.#membership;
+    const isStillLeader = (): boolean =>
+      this.#membership.leaderEpoch === leaderEpoch && this.#refusal(1, true) === ErrorCode.NONE;
+    driver.addUncommitted(batch.length);
+    retryChecks.check({ log: this.#log, batch, info, original, isStillLeader }, (isRetry) => {
+      driver.addUncommitted(-batch.length);
+      if (typeof isRetry === 'boolean' && isStillLeader())
+        return this.#appendAfterWait(
+          request,
+          result,
+          listener,
+          new Map(comparisons).set(original.firstOffset, isRetry),
+        );
+      this.#refuse(
+        isStillLeader() ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_LEADER_OR_FOLLOWER,
+        null,
+        listener,
+      );
+      listener.ordered();
+    });
   }
 
   #appendValidated(
@@ -212,6 +272,7 @@ export class Appends {
     { cleanupPolicies, retentionMs }: TopicConfig,
     nowMs: number,
     listener: AppendListener,
+    comparisons: Comparisons,
   ): void {
     if (result.errorCode === 0) {
       const { maxTimestamp } = result;
@@ -222,12 +283,21 @@ export class Appends {
         cleanupPolicies.delete
       )
         this.#context.onExpiredBatch?.(this.#side, maxTimestamp, request.client?.header.clientId ?? null);
-      this.#appendValid(request, result.batch, result, result.logAppendTimeMs, listener);
-      return;
+      const uncompared = this.#appendValid(
+        request,
+        result.batch,
+        result,
+        result.logAppendTimeMs,
+        listener,
+        comparisons,
+      );
+      if (uncompared !== null) return this.#compare(request, result, uncompared, listener, comparisons);
+    } else {
+      const { errorCode, errorMessage, recordErrors, isOfRequest } = result;
+      const outcome = this.#refused(errorCode as ErrorCode, errorMessage, recordErrors);
+      listener.done(isOfRequest === true ? { ...outcome, logStartOffset: -1 } : outcome);
     }
-    const { errorCode, errorMessage, recordErrors, isOfRequest } = result;
-    const outcome = this.#refused(errorCode as ErrorCode, errorMessage, recordErrors);
-    listener.done(isOfRequest === true ? { ...outcome, logStartOffset: -1 } : outcome);
+    listener.ordered();
   }
 
   #appendValid(
@@ -236,7 +306,8 @@ export class Appends {
     header: Pick<BatchHeader, 'lastOffsetDelta' | 'maxTimestamp' | 'producerId' | 'recordCount'>,
     logAppendTimeMs: number,
     listener: AppendListener,
-  ): void {
+    comparisons: Comparisons,
+  ): Uncompared | null {
     const log = this.#log;
     const { acks } = log;
     const { traffic } = this.#side;
@@ -252,7 +323,7 @@ export class Appends {
     const limit = lacksMemory ? ErrorCode.NOT_ENOUGH_REPLICAS : this.#sizeRefusal(batch.length);
     if (limit !== ErrorCode.NONE) {
       this.#refuse(limit, 'too much data is waiting to be committed', listener);
-      return;
+      return null;
     }
 
     const baseOffset = log.endOffset;
@@ -260,26 +331,19 @@ export class Appends {
     stampBatch(batch, 0, baseOffset, this.#membership.leaderEpoch);
     const info = header.producerId < 0 ? null : infoOf(batch, 0, request.transactionVersion);
     if (info !== null) {
-      const check = this.#checkProducer(info, request);
-      if (check.kind === 'refused') {
-        listener.done(this.#refused(check.errorCode as ErrorCode, check.errorMessage));
-        return;
-      }
-      if (check.kind === 'duplicate' && this.#membership.holdsAppends) {
-        // Until its first commit, this leader cannot tell where the original is stored.
-        listener.done(this.#refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, null));
-        return;
-      }
-      if (check.kind === 'duplicate') {
-        const isCommitted = check.lastOffset < log.highWatermark;
-        const first = { offset: check.firstOffset, timestamp: check.timestamp, isCommitted };
-        acks.expectDuplicate(awaitingOf(request.acks), first, timeoutMs, listener);
-        return;
+      const check = this.#checkProducer(info, request, comparisons);
+      if (check.kind !== 'append') {
+        const { original } = check;
+        if (original !== undefined && !comparisons.has(original.firstOffset)) return { info, original };
+        if (check.kind === 'refused')
+          listener.done(this.#refused(check.errorCode as ErrorCode, check.errorMessage));
+        else this.#respondToDuplicate(request, info, check.original, listener);
+        return null;
       }
       const rejection = request.origin === 'coordinator' ? null : this.#admitFirst(info, request, listener);
       if (rejection !== null) {
         listener.done(rejection);
-        return;
+        return null;
       }
     }
 
@@ -296,6 +360,27 @@ export class Appends {
     }
     if (request.acks === 0) acks.expect(entry, Awaiting.stored, -1, listener);
     else acks.expect(entry, awaitingOf(request.acks), timeoutMs, listener);
+    return null;
+  }
+
+  #respondToDuplicate(
+    request: AppendRequest,
+    { producerId }: BatchInfo,
+    { firstOffset, lastOffset, timestamp }: RememberedBatch,
+    listener: AppendListener,
+  ): void {
+    const log = this.#log;
+    if (this.#membership.holdsAppends) {
+      // Until its first commit, this leader cannot tell where the original is stored.
+      listener.done(this.#refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, null));
+    } else if (isAborted(log, producerId, firstOffset)) {
+      listener.done(
+        this.#refused(ErrorCode.INVALID_TXN_STATE, 'the batch repeats one of an aborted transaction'),
+      );
+    } else {
+      const first = { offset: firstOffset, timestamp, isCommitted: lastOffset < log.highWatermark };
+      log.acks.expectDuplicate(awaitingOf(request.acks), first, Math.max(request.timeoutMs, 0), listener);
+    }
   }
 
   /** Returns null, or why a batch that continues no sequence in this log is rejected. */
@@ -439,8 +524,12 @@ export class Appends {
   }
 
   /** Checks a batch against the state of its producer and of its transaction. */
-  #checkProducer(info: BatchInfo, { verification }: ProposedTransaction): ProducerResult {
-    const check = this.#log.producers.check(info, this.#restoredEndOffset(info));
+  #checkProducer(
+    info: BatchInfo,
+    { verification }: ProposedTransaction,
+    comparisons?: Comparisons,
+  ): ProducerResult {
+    const check = this.#log.producers.check(info, this.#restoredEndOffset(info), comparisons);
     if (!info.isTransactional || info.marker !== null || verification === undefined) return check;
     if (check.kind === 'duplicate') return check;
     this.#verifications ??= new Verifications(this.#log);

@@ -7,6 +7,7 @@ import { EntryKind, type LogEntry, type LogKey, OffsetOutOfRangeError } from '..
 import type { Host } from '../../host/host';
 import { isDamage } from '../errors';
 import type { PartitionReplica } from '../replica/partition';
+import { resultOf, runSteps } from '../steps';
 import {
   type Checksum,
   ENTRIES_PER_PAGE,
@@ -17,7 +18,6 @@ import {
 } from './checksums';
 import { CHANGING, type NoPage, type StatePage, type StateQuery, unavailable } from './pages';
 import { StateReader } from './state-reader';
-import { resultOf, runSteps } from './steps';
 
 /** Bounds the memory of verifications, also while the disk does not complete its reads. */
 const READS_MAX = 4;

@@ -2,6 +2,7 @@
 import type { Step } from '../../../protocol/batch';
 import type { Host } from '../../host/host';
 import type { VerifyFinding } from '../../telemetry/reports';
+import { resultOf, runSteps } from '../steps';
 import { READ_SIZE_BYTES } from './checksums';
 import { compareLastValues } from './last-values';
 import {
@@ -13,7 +14,6 @@ import {
   type StateQuery,
 } from './pages';
 import { compareProducers } from './producers';
-import { resultOf, runSteps } from './steps';
 import { checkTransactions } from './transactions';
 
 /** What a request counts for, at least, against the bytes that one step may read. */

@@ -17,6 +17,7 @@ import type { Host } from '../../host/host';
 import { infoOf } from '../producers/producer-entry';
 import { decodeProducerExpiry } from '../producers/producer-snapshot';
 import type { PartitionReplica } from '../replica/partition';
+import { resultOf } from '../steps';
 import { ENTRIES_PER_PAGE, READ_SIZE_BYTES, RECORDS_PER_PAGE, RECORDS_PER_STEP } from './checksums';
 import {
   CHANGING,
@@ -29,7 +30,6 @@ import {
   type StateQuery,
   unavailable,
 } from './pages';
-import { resultOf } from './steps';
 import { abortedFinder, checkAbortedOrder, checkMarkers } from './transactions';
 
 const PRODUCERS_PER_PAGE = 1_024;

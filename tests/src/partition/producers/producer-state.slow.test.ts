@@ -59,9 +59,9 @@ class Log {
     if (result.kind === 'duplicate') {
       return {
         code: 0,
-        firstOffset: result.firstOffset,
-        lastOffset: result.lastOffset,
-        time: result.timestamp,
+        firstOffset: result.original.firstOffset,
+        lastOffset: result.original.lastOffset,
+        time: result.original.timestamp,
       };
     }
     this.index++;

@@ -1,7 +1,7 @@
 /** Runs a generator with one step in each turn of the event loop. */
-import type { Step } from '../../../protocol/batch';
-import type { LogDone } from '../../../storage';
-import type { Host } from '../../host/host';
+import type { Step } from '../../protocol/batch';
+import type { LogDone } from '../../storage';
+import type { Host } from '../host/host';
 
 export function runSteps<Result>(
   host: Pick<Host, 'endOfTurn'>,
