@@ -7,6 +7,7 @@ import {
 } from '../../protocol';
 import { inOrder } from '../base/in-order';
 import type { AddPartitions, TopicPartition } from '../coordinator/transaction/types';
+import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import type { RespondWhen } from '../replicated/machine';
 import { asIs, delayed, type Protect } from './delayed';
 import type { BrokerServices, Handler } from './handler';
@@ -15,7 +16,7 @@ import { fencedAs } from './transactions';
 type Response = InputOf<typeof AddPartitionsToTxnResponse>;
 type Transaction = AddPartitionsToTxnRequest['transactions'][number];
 type TopicResults = NonNullable<Response['resultsByTopicV3AndBelow']>;
-type Broker = Pick<BrokerServices, 'metadata' | 'transactions'>;
+type Broker = Pick<BrokerServices, 'awaitedOffsets' | 'metadata' | 'transactions'>;
 
 /**
  * AddPartitionsToTxn: v0-5.
@@ -83,7 +84,7 @@ function join(
   transaction: Transaction,
   apiVersion: number,
   respondWhen: RespondWhen,
-  { metadata, transactions }: Broker,
+  { awaitedOffsets, metadata, transactions }: Broker,
   done: (codes: Codes) => void,
 ): void {
   const partitions = transaction.topics.flatMap((topic) =>
@@ -105,6 +106,7 @@ function join(
     respondWhen,
     transactionVersion: apiVersion >= 4 ? 2 : 0,
   };
+  if (partitions[0]?.topic === CONSUMER_OFFSETS_TOPIC_NAME) awaitedOffsets.forget(request.transactionalId);
   if (transaction.verifyOnly) {
     transactions.verifyPartitions(request, (codes) => done((at) => codes[at]!));
   } else {

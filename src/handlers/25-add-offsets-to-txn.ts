@@ -16,14 +16,15 @@ type Response = InputOf<typeof AddOffsetsToTxnResponse>;
 /**
  * AddOffsetsToTxn: v0-4.
  *
- * Behaviour: adds the partition of `__consumer_offsets` that stores the group to the transaction.
+ * Behaviour: adds the partition of `__consumer_offsets` that stores the group to the transaction. If
+ * librdkafka then sends no offsets for 1.5 seconds, its connection is closed, which makes it look for the group's coordinator again.
  * Versions: v2 PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before).
  */
 export const addOffsetsToTxn: Handler<AddOffsetsToTxnRequest, Response> = {
   apiKey: 25,
   handle(request, context) {
     const { groupId, producerEpoch, transactionalId } = request;
-    const { transactions } = context.broker;
+    const { awaitedOffsets, transactions } = context.broker;
     return {
       response: delayed((respond, protect) => {
         const done = respond((errorCode: ErrorCode) => ({
@@ -40,7 +41,10 @@ export const addOffsetsToTxn: Handler<AddOffsetsToTxnRequest, Response> = {
             const partitions = [{ topic: CONSUMER_OFFSETS_TOPIC_NAME, partition }];
             transactions.addPartitions(
               { transactionalId, producerId, producerEpoch, partitions, transactionVersion: 0 },
-              done,
+              protect((errorCode) => {
+                if (errorCode === ErrorCode.NONE) awaitedOffsets.expect(transactionalId, context.connection);
+                done(errorCode);
+              }),
             );
           }),
         );

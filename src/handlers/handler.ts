@@ -27,7 +27,7 @@ import type { SharePartitions } from '../share/share-partitions';
 import type { Bottlenecks } from '../telemetry/bottlenecks';
 import type { ClientActivity } from '../telemetry/client-activity';
 import type { ClientMetrics } from '../telemetry/client-metrics/client-metrics';
-import type { BrokerCounters } from '../telemetry/counters';
+import type { BrokerCounters, ConnectionDetails } from '../telemetry/counters';
 import type { EventLog } from '../telemetry/events';
 import type { LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
@@ -35,6 +35,7 @@ import type { MirrorMetrics } from '../telemetry/mirrors';
 import type { ProblemLog } from '../telemetry/problem-log';
 import type { DiskReport, LinkFaultReport, StopObstacle } from '../telemetry/reports';
 import type { FitnessView } from '../telemetry/unfit-reasons';
+import type { AwaitedOffsets } from './awaited-offsets';
 import type { FetchSessions } from './fetch/fetch-sessions';
 import type { PendingResponse } from './pending-response';
 import type { RejectedBatches } from './rejected-batches';
@@ -58,6 +59,8 @@ export interface ConnectionInfo {
   readonly session: ClientSession;
   /** Set when the connection is admitted; the broker's own connections have none. */
   activity?: ClientActivity | undefined;
+  /** Set at the same time. `end` closes the connection after the responses to the requests that were read. */
+  client?: Pick<ConnectionDetails, 'software'> & { end(): void };
   /** See `turnAway`. */
   turnAwayAtMs?: number;
   /** See `afterElections`. */
@@ -126,6 +129,7 @@ export interface BrokerServices {
   readonly fetchMemory: FetchMemory;
   readonly fetchSessions: FetchSessions;
   readonly rejectedBatches: RejectedBatches;
+  readonly awaitedOffsets: AwaitedOffsets;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;
   readonly logLevels: LogLevels;

@@ -256,6 +256,7 @@ class RunningServer implements Server {
     this.#connections.add(connection);
     this.#context.counters.opened(connection.info.listenerName);
     connection.info.activity = this.#context.counters.clients.opened(connection, connection.lastActiveMs);
+    connection.info.client = connection;
     this.#context.unauthenticated.add(gate);
     this.#planIdleSweep();
   }

@@ -2,6 +2,7 @@
 import { IN_PROCESS_LISTENER } from '../../config/in-process-listener';
 import type { ConnectionInfo, RequestContext } from '../../handlers/handler';
 import type { ClientActivities } from '../../telemetry/client-activity';
+import { isLibrdkafka } from '../../telemetry/client-software';
 
 /** How long a client has to return after a control has cut it off. Clients back off for up to 10 s. */
 export const RECONNECT_MS = 15_000;
@@ -19,8 +20,6 @@ export const RestartRisk = {
   staleCoordinator:
     'may hang when it next sends offsets to a transaction: librdkafka can lose the group coordinator in a restart, unless metadata.recovery.strategy is none',
 } as const;
-
-export const isLibrdkafka = (softwareName = ''): boolean => /rdkafka|^confluent-kafka/.test(softwareName);
 
 /** The last Fetch request that named a partition. Times are on the monotonic clock. */
 export interface Reading {

@@ -7,8 +7,8 @@
  */
 import type { MetadataImage, TopicImage } from '../../metadata/types';
 import type { ClientActivity } from '../../telemetry/client-activity';
+import { isLibrdkafka } from '../../telemetry/client-software';
 import { areEqual } from './clear-settings';
-import { isLibrdkafka } from './links';
 import { isStreamsTopic, type LiveGroup } from './members';
 import type { Operations } from './operations';
 import { SetupClients } from './setup-clients';

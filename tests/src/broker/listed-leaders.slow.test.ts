@@ -1,6 +1,7 @@
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
+  ErrorCode,
   FetchRequest,
   FetchResponse,
   MetadataRequest,
@@ -62,6 +63,54 @@ test('Metadata lists every broker that it names as a leader or in sync, also dur
     );
     expect(named.filter((nodeId) => !listed.includes(nodeId))).toEqual([]);
   }));
+
+// librdkafka asks once, and keeps its back-off for a broker that the response lists.
+test.each([1, 2, 3])(
+  'the first Metadata response after broker %i is killed leaves it out',
+  async (deadId) => {
+    const listed = async (viaId: number): Promise<number[]> => {
+      const { brokers } = await cluster.request(viaId, MetadataRequest, MetadataResponse, 12, {
+        topics: null,
+      });
+      return brokers.map(({ nodeId }) => nodeId);
+    };
+    const livingIds = [1, 2, 3].filter((nodeId) => nodeId !== deadId);
+    for (const viaId of livingIds) await listed(viaId);
+    cluster.crash(deadId, 'process');
+    for (const viaId of livingIds) expect(await listed(viaId)).toEqual(livingIds);
+  },
+);
+
+test('a broker that all others refuse, and that has no controller, still lists them', async () => {
+  const { metadata } = cluster.broker(1).services;
+  for (const nodeId of [2, 3]) cluster.crash(nodeId, 'process');
+  await cluster.untilTrue(() => metadata.controllerId < 0);
+  expect([2, 3].map((nodeId) => metadata.isOffline(nodeId))).toEqual([false, false]);
+});
+
+// franz-go follows the hint only with NOT_LEADER_OR_FOLLOWER.
+test('a Fetch with an old epoch gets FENCED_LEADER_EPOCH from the leader, and is sent there by the others', async () => {
+  const { metadata } = cluster.broker(1).services;
+  const old = metadata.leadership(topicId, 0);
+  const leaderId = (old.leaderId % 3) + 1;
+  await cluster.until(
+    new Promise((resolve) =>
+      metadata.electLeader({ topicId, index: 0, nodeId: leaderId, timeoutMs: 5_000 }, resolve),
+    ),
+  );
+  await cluster.pass(100);
+  const partitions = [
+    { partition: 0, fetchOffset: 0, partitionMaxBytes: 1, currentLeaderEpoch: old.leaderEpoch },
+  ];
+  for (const viaId of [1, 2, 3]) {
+    const body = { maxWaitMs: 0, minBytes: 0, topics: [{ topicId, partitions }] };
+    const { responses } = await cluster.request(viaId, FetchRequest, FetchResponse, 16, body);
+    expect(responses[0]!.partitions[0]).toMatchObject({
+      errorCode: viaId === leaderId ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.NOT_LEADER_OR_FOLLOWER,
+      currentLeader: { leaderId, leaderEpoch: old.leaderEpoch + 1 },
+    });
+  }
+});
 
 async function fetchAll(viaId: number) {
   const partitions = PARTITIONS.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 }));
