@@ -20,6 +20,11 @@ const COMMANDS = {
       build: true,
       about: 'failover and graceful shutdown with thousands of busy partitions, or with five real clients',
     },
+    restarts: {
+      file: 'tests/bench/failover/restarts.ts',
+      build: true,
+      about: "hangs of librdkafka's transactions and pauses of consumers in rolling restarts",
+    },
     rolling: {
       file: 'tests/bench/cluster/rolling.ts',
       build: true,

@@ -26,12 +26,10 @@
  * the client settings that the manual recommends, and `--logs` keeps the clients' events and logs.
  * Needs Go, a JDK, Maven and Python. Exits with 1 if a required target is missed.
  */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { buildOf } from '../../support/earlier-build';
 import { readOptions } from '../../support/options';
-import { Nodes, PROGRAM, runProgram, selectBrokerNode, UsageError } from '../brokers';
+import { Nodes, runProgram, selectBrokerNode, UsageError } from '../brokers';
+import { buildsOf, positive } from '../failover/arguments';
 import { measureClients } from '../failover/run';
 import { buildGenerator, report } from '../generator';
 import { clusterAt } from '../group-load';
@@ -105,13 +103,6 @@ async function disturb(
   return { signalMs, restartMs, restoredMs: Date.now() };
 }
 
-function positive(flag: string, text: string | number): number {
-  const value = Number(text);
-  if (!Number.isInteger(value) || value < 1)
-    throw new UsageError(`${flag} takes whole numbers above 0, not ${text}`);
-  return value;
-}
-
 const options = readOptions({
   partitions: 'text',
   signals: 'text',
@@ -132,16 +123,6 @@ const options = readOptions({
 function knownSignal(signal: string): string {
   if (!SIGNALS.includes(signal)) throw new UsageError(`--signals takes ${SIGNALS.join(', ')}, not ${signal}`);
   return signal;
-}
-
-/** The program of each build by its name, beginning with this one. */
-async function buildsOf(): Promise<Map<string, string>> {
-  const builds = new Map([['this build', PROGRAM]]);
-  for (const against of (options.against ?? '').split(',').filter(Boolean)) {
-    const program = against.endsWith('.js') ? against : join(against, PROGRAM);
-    builds.set(against, program === against || existsSync(program) ? program : await buildOf(against));
-  }
-  return builds;
 }
 
 function loadsOf(): Load[] {
@@ -182,7 +163,7 @@ async function withClients(clients: string): Promise<number> {
     hasKafka: options.kafka === true,
     isTuned: options.tuned === true,
     logFolder: options.logs,
-    builds: await buildsOf(),
+    builds: await buildsOf(options.against),
   });
 }
 
@@ -192,7 +173,7 @@ async function main(): Promise<number> {
   if (stray !== undefined) throw new UsageError(`--${stray} needs --clients`);
   const loads = loadsOf();
   const roundCount = positive('--rounds', options.rounds ?? 3);
-  const builds = await buildsOf();
+  const builds = await buildsOf(options.against);
   await buildGenerator();
   if (options.node !== undefined) await selectBrokerNode(options.node);
   const table = new GapTable(['partitions', 'phase', 'build']);

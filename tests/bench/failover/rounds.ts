@@ -53,7 +53,7 @@ interface Event extends Period {
   readonly isAffected: ReadonlyMap<string, readonly boolean[]> | null;
 }
 
-async function withCluster<T>(addresses: string, use: (cluster: Cluster) => Promise<T>): Promise<T> {
+export async function withCluster<T>(addresses: string, use: (cluster: Cluster) => Promise<T>): Promise<T> {
   const cluster = clusterAt(addresses);
   try {
     return await use(cluster);
@@ -76,7 +76,10 @@ async function keyAt(
   throw new Error(`Broker ${id} coordinates no ${type}`);
 }
 
-async function startApplications(bootstrap: string, plan: Plan): Promise<Application[]> {
+export async function startApplications(
+  bootstrap: string,
+  plan: Pick<Plan, 'clients' | 'folder' | 'isTuned' | keyof Schedule>,
+): Promise<Application[]> {
   const { clients, folder, isTuned, partitions, rate } = plan;
   return withCluster(bootstrap, async (cluster) => {
     for (const topic of clients) {
@@ -101,7 +104,7 @@ async function startApplications(bootstrap: string, plan: Plan): Promise<Applica
 /**
  * Waits until all clients, except those that hang, have completed work that is due from now on. Returns those that have not.
  */
-async function catchUp(
+export async function catchUp(
   applications: readonly Application[],
   timeoutMs: number,
   hanging: readonly string[] = [],

@@ -21,22 +21,22 @@ export interface ClientOptions extends Omit<Plan, 'clients' | 'folder' | 'signal
 }
 
 /** The benchmark returns the leaderships itself, so that they do not move during a round. */
-const SETTINGS = ['auto.leader.rebalance.enable=false'];
+export const SETTINGS = ['auto.leader.rebalance.enable=false'];
 /** Its JVMs are still compiling after the usual warm-up. */
 const KAFKA_WARM_UP_MS_MIN = 30_000;
 
-function clientsOf(text: string): string[] {
+export function clientsOf(text: string): string[] {
   const known = Object.keys(CLIENTS).filter((name) => name !== RAW);
   const names = text === 'all' ? known : [...new Set(text.split(','))];
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new UsageError(`--clients takes all or some of ${known.join(', ')}, not ${unknown}`);
-  return [RAW, ...names];
+  return names;
 }
 
 /** Returns the exit code. */
 export async function measureClients(options: ClientOptions): Promise<number> {
-  const clients = clientsOf(options.clients);
+  const clients = [RAW, ...clientsOf(options.clients)];
   for (const client of clients) await CLIENTS[client]!.prepare();
   const kafkaName = options.hasKafka ? await nameOfKafka() : null;
   const measurements: Measurement[] = [];
