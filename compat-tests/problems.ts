@@ -17,7 +17,7 @@ const PROBLEM_FIELD = /(?:"problem":|^ +problem: )"([^"]+)"/m;
  * sessions and transactions, and repeats requests. So the others fail only the steps outside the gate.
  */
 const INDEPENDENT_OF_SPEED =
-  /^(?:corrupt-message|faulty-setting|schema-rejected|request-too-large|invalid-(?:config|group-id|record|required-acks|topic-exception|\w+-timeout)|unsupported-.*|sasl-(?:required|authentication-failed)|tls-required|\w+-not-expected)$/;
+  /^(?:corrupt-message|schema-rejected|request-too-large|invalid-(?:config|group-id|record|required-acks|topic-exception|\w+-timeout)|unsupported-.*|sasl-(?:required|authentication-failed)|tls-required|\w+-not-expected)$/;
 
 const isInGate = (): boolean => process.env.STEP_LIST === 'gate';
 

@@ -16,7 +16,7 @@ import type { BrokerServices, Handler } from '../handlers/handler';
 import type { Host, Stream, StreamHandler } from '../host/host';
 import { randomUuid, uuidToBase64 } from '../metadata/topic-id';
 import { PartitionDriver } from '../partition/replica/driver';
-import { authorizerOf } from '../security/authorizer/authorizer';
+import { authorizerOf, checkAclsEnforced } from '../security/authorizer/authorizer';
 import { ListenerSecurity } from '../security/listeners/listener-security';
 import type { Caller } from '../security/principal';
 import { type BoundListener, createServer, type Server } from '../server/server';
@@ -218,6 +218,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       trouble.lost,
       ...(abandoned === undefined ? [] : [abandoned]),
     ]);
+    checkAclsEnforced(config, parts.acls.size);
     if (server !== null && isAlone(config.cluster))
       await options.beforeClients?.((stream, caller) => server.connect(stream, caller), services);
     if (config.cluster === null) listeners = (await server?.listen()) ?? [];

@@ -25,7 +25,7 @@ alter.log.dirs.replication.quota.window.size.seconds Length of a sample of the r
 as.version Makes the broker offer only the API versions, features and topic settings of this Kafka release, from 2.8 to 4.4.
 authentication.pending.bytes Memory limit for all connections that have not authenticated yet. Above it, the oldest of them are closed. The default is lower if the broker has little memory.
 authentication.timeout.ms Time in which a connection must complete its TLS handshake and SASL authentication.
-authorizer.class.name Turns on ACLs when set to Kafka's StandardAuthorizer; empty for no authorization.
+authorizer.class.name Turns on ACLs when set to Kafka's StandardAuthorizer. With none, the node enforces no ACLs even if the cluster has some.
 auto.create.topics.enable Whether a topic is created when a client requests its metadata.
 auto.leader.rebalance.enable Whether leadership returns to the preferred replicas automatically.
 background.threads Threads for background work.

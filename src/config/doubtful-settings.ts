@@ -2,7 +2,7 @@
 import { nearest } from '../text/suggest';
 import { baseKeyOfListenerKey } from './listener-keys';
 import { declaredListeners, overrideOf } from './listener-overrides';
-import { clientListener, guessedProtocols, parseListeners } from './listeners';
+import { clientListener } from './listeners';
 
 /** @param keys  All broker keys. */
 export function doubtfulSettings(
@@ -10,13 +10,7 @@ export function doubtfulSettings(
   defaultValue: (key: string) => string | null,
   keys: ReadonlyMap<string, unknown>,
 ): string[] {
-  const doubts = guessedProtocols(settings, defaultValue)
-    .filter(({ isOpenAnyway }) => isOpenAnyway)
-    .map(
-      ({ name }) =>
-        `The listener ${name} has neither TLS nor SASL. Give it a protocol in listener.security.protocol.map.`,
-    );
-  doubts.push(...unusedAuthentication(settings, defaultValue));
+  const doubts: string[] = [];
   if (/,\s*User:/.test(settings.get('super.users') ?? ''))
     doubts.push(
       'super.users has a comma between two users, so neither is a super user: separate them with semicolons.',
@@ -49,37 +43,4 @@ export function unknownKeyWarning(
   // A real key is unknown only to the release of `as.version`.
   const meant = keys.has(key) ? null : nearest(key.toLowerCase(), keys.keys());
   return `Unknown configuration key ${shownName} is ignored${meant === null ? '.' : `; did you mean ${meant}?`}`;
-}
-
-/** Authentication that no listener asks for, as when the protocol map is empty or names a listener twice. */
-function unusedAuthentication(
-  settings: ReadonlyMap<string, string>,
-  defaultValue: (key: string) => string | null,
-): string[] {
-  const value = (key: string): string | null => settings.get(key) ?? defaultValue(key);
-  const { controllerListeners, listeners, problems } = parseListeners(value);
-  if (problems.length > 0) return [];
-  const protocols = new Map(
-    [...listeners, ...controllerListeners].map(({ name, securityProtocol }) => [name, securityProtocol]),
-  );
-  // An HTTP port may use the users or the TLS settings of a listener that does not use them itself.
-  const ofHttp = ['admin', 'registry', 'rest'].map((port) => settings.get(`${port}.security.protocol`) ?? '');
-  const isSasl = (protocol: string): boolean => protocol.startsWith('SASL_');
-  const remedy = 'Check listeners and listener.security.protocol.map.';
-  const doubts: string[] = [];
-  for (const [name, text] of settings) {
-    const override = overrideOf(name, protocols.keys());
-    if (override?.key !== 'sasl.jaas.config' || text.trim() === '') continue;
-    const protocol = protocols.get(override.listener)!;
-    if (![protocol, ...ofHttp].some(isSasl))
-      doubts.push(
-        `${name} has no effect: listener ${override.listener} has the protocol ${protocol}, so its clients need no password. ${remedy}`,
-      );
-  }
-  const usesTls = [...protocols.values(), ...ofHttp].some((protocol) => protocol.endsWith('SSL'));
-  if (settings.get('ssl.client.auth') === 'required' && !usesTls)
-    doubts.push(
-      `ssl.client.auth has no effect: no listener uses TLS, so clients need no certificate. ${remedy}`,
-    );
-  return doubts;
 }

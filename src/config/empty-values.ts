@@ -10,3 +10,10 @@ export const KEYS_WITH_EMPTY_VALUE: readonly string[] = [
 
 export const hasEmptyValue = (name: string): boolean =>
   KEYS_WITH_EMPTY_VALUE.some((key) => name === key || name.endsWith(`.${key}`));
+
+/**
+ * The protections whose empty value fails the start even in a file, which a template may have produced. Readers of files
+ * must therefore keep it. `docker/configure` has the same list.
+ */
+export const isAlwaysRefusedEmpty = (name: string): boolean =>
+  name === 'authorizer.class.name' || name === 'admin.token';

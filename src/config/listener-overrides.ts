@@ -104,6 +104,8 @@ export function checkSecuritySettings(
         `${name} has no effect: write it as ${effectiveName}.`,
       );
     } else if (isRestrictingKey(key) && !appliesTo(key, protocol) && text.trim() !== defaultValue(key)) {
+      // See `protectionErrors`.
+      if (key === 'ssl.client.auth' && text === 'required') continue;
       warnings.push(`${name} has no effect: listener ${listener} has the protocol ${protocol}.`);
     }
   }
@@ -115,18 +117,13 @@ const appliesTo = (key: string, protocol: string): boolean =>
     ? protocol.endsWith('SSL')
     : !key.startsWith('sasl.') || protocol.startsWith('SASL_');
 
-/** Kafka ignores these too, so they only get a warning. */
+/** Kafka ignores it too, and files for Kafka rely on that, so it only gets a warning. */
 function unusedGlobals(
   settings: ReadonlyMap<string, string>,
   protocols: ReadonlyMap<string, string>,
 ): string[] {
   const isSet = (key: string): boolean => (settings.get(key)?.trim() ?? '') !== '';
   const warnings: string[] = [];
-  const deniesByDefault = settings.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() === 'false';
-  if ((isSet('super.users') || deniesByDefault) && !isSet('authorizer.class.name'))
-    warnings.push(
-      'authorizer.class.name is not set, so ACL settings have no effect and every client may do everything.',
-    );
   if (settings.get('ssl.client.auth')?.trim() !== 'required') return warnings;
   for (const [listener, protocol] of protocols) {
     const own = listenerKey(listener, 'ssl.client.auth');

@@ -128,18 +128,13 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
   };
 }
 
-export interface GuessedProtocol extends Pick<ListenerConfig, 'name' | 'securityProtocol'> {
-  /** There is no map, and a listener for clients is open at the same addresses. */
-  readonly isOpenAnyway: boolean;
-}
-
 /** The listeners that the map omits, and whose default protocol may be weaker than the one that was meant. */
 export function guessedProtocols(
   settings: ReadonlyMap<string, string>,
   defaultValue: (key: string) => string | null,
-): GuessedProtocol[] {
+): Pick<ListenerConfig, 'name' | 'securityProtocol'>[] {
   const value = (key: string): string | null => settings.get(key) ?? defaultValue(key);
-  const { controllerListeners, controllers, interBrokerName, listeners, problems } = parseListeners(value);
+  const { controllers, interBrokerName, listeners, problems } = parseListeners(value);
   if (problems.length > 0) return [];
   const protocols = parseProtocols(value('listener.security.protocol.map') ?? '', () => {});
   const all = [...listeners, ...controllers];
@@ -147,20 +142,22 @@ export function guessedProtocols(
   const unused = [...protocols]
     .filter(([name, protocol]) => protocol !== 'PLAINTEXT' && protocol !== name)
     .filter(([name]) => name !== interBrokerName && !all.some((listener) => listener.name === name));
-  const isSecured = unused.length > 0 || all.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT');
-  const isOpenAnyway =
-    !settings.has('listener.security.protocol.map') &&
-    listeners.some(
-      ({ host, securityProtocol }) =>
-        securityProtocol === 'PLAINTEXT' &&
-        controllerListeners.every((one) => ['', one.host].includes(namedHost(host))),
-    );
-  const guessed = all.filter(({ name }) => {
+  // A node that is only a controller has no other listener that would show the intent.
+  const hasCredentials = [...settings].some(
+    ([name, text]) =>
+      /(?:ssl\.keystore\.(?:location|key)|^sasl\.mechanism\.controller\.protocol)$/.test(name) &&
+      text.trim() !== '',
+  );
+  const isSecured =
+    unused.length > 0 ||
+    hasCredentials ||
+    (protocols.get(interBrokerName) ?? 'PLAINTEXT') !== 'PLAINTEXT' ||
+    all.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT');
+  return all.filter(({ name }) => {
     if (protocols.has(name)) return false;
     if (!securityProtocols.includes(name)) return isSecured;
     return name !== 'SASL_SSL' && unused.some(([, protocol]) => protocol !== name);
   });
-  return guessed.map(({ name, securityProtocol }) => ({ name, securityProtocol, isOpenAnyway }));
 }
 
 /** Names the listener whose users log in to the console, the schema registry and the HTTP API. */

@@ -5,7 +5,7 @@ import { booleanValue } from '../config/keys';
 export const ACLS_IN_ZOOKEEPER =
   'its ACLs are in ZooKeeper, and without them allow.everyone.if.no.acl.found=true would open every topic. Set it to false until you have added the ACLs again';
 
-export const hasAuthorizer = (config: BrokerConfig): boolean =>
+const hasAuthorizer = (config: BrokerConfig): boolean =>
   (config.value('authorizer.class.name')?.trim() ?? '') !== '';
 
 export const allowsEveryoneWithoutAcls = (config: BrokerConfig): boolean =>

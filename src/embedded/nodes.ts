@@ -11,7 +11,6 @@ import { nodeMemoryPlan } from '../host/node/heap';
 import { API_NAMES, ApiPorts, type WithApis } from '../launch/apis';
 import { onFreePorts, startTogether } from '../launch/cluster-start';
 import { checkDirectory, type Remedy } from '../launch/directory-check';
-import { hasIdentity } from '../launch/directory-contents';
 import { localNodeOverrides } from '../launch/local-nodes';
 import { IN_MEMORY_DEFAULTS, newMemoryStorage, startOn } from '../launch/node-storage';
 import type { Seeding } from '../launch/seed/seeding';
@@ -47,7 +46,6 @@ export class EmbeddedNodes implements TestWorld {
   readonly #shared: Omit<StartOptions, 'config'>;
   readonly #seeding: Seeding | null;
   /** Whether the directory was in use before the first start. A reset that empties it does not change that. */
-  readonly #isExisting: boolean;
   readonly #loggedWarnings = new Set<string>();
   /** For a cluster: its nodes must know each other's ports before they listen. */
   #ports: readonly number[] | null = null;
@@ -61,7 +59,6 @@ export class EmbeddedNodes implements TestWorld {
     this.#options = options;
     this.#seeding = seeding;
     this.#shared = shared;
-    this.#isExisting = isDirectory(storage) && hasIdentity(join(storage.directory, nodes === 1 ? '' : '0'));
     const { memory } = this.#firstConfig();
     setProcessMemory(nodes * memory.totalBytes);
     this.storages = Array.from({ length: nodes }, (_, index) =>
@@ -174,7 +171,7 @@ export class EmbeddedNodes implements TestWorld {
   #configOf(own: NodesOptions): BrokerConfig {
     const all = { ...this.#options, ...own };
     const known = this.#clusterId === null ? {} : { 'cluster.id': this.#clusterId };
-    const { config, doubts } = configOf({ ...all, config: { ...known, ...all.config } }, this.#isExisting);
+    const { config, doubts } = configOf({ ...all, config: { ...known, ...all.config } });
     for (const doubt of doubts) {
       // By default an embedded broker logs only errors, and a setting without its effect must not go unseen.
       if (!this.#loggedWarnings.has(doubt)) this.#shared.logger?.error(doubt);
@@ -217,10 +214,7 @@ function startCall({ directory, nodes, settings }: Remedy): string {
 const isDirectory = (storage: Storage | undefined): storage is { readonly directory: string } =>
   typeof storage === 'object' && 'directory' in storage;
 
-function configOf(
-  options: NodesOptions,
-  isExisting: boolean,
-): { config: BrokerConfig; doubts: readonly string[] } {
+function configOf(options: NodesOptions): { config: BrokerConfig; doubts: readonly string[] } {
   const problems: string[] = [];
   const overrides = new Map(
     Object.entries(options.config ?? {}).map(([key, value]) => [key, settingText(key, value)]),
@@ -255,7 +249,6 @@ function configOf(
     overrides,
     memory,
     descriptorCount,
-    isExisting: () => isExisting,
   });
   // Unlike a file, which may be shared with other brokers, these keys are for this one, so an unknown key is
   // an error.

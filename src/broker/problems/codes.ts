@@ -57,9 +57,6 @@ export const OWN_CODES: Readonly<Record<string, Readonly<Record<string, string>>
     'transaction-timed-out': 'The broker has aborted a transaction that was open for too long.',
     'waiting-for-partition': 'A client seems to wait for a partition that does not exist.',
   },
-  'The broker': {
-    'faulty-setting': 'The broker has started with a faulty setting.',
-  },
 };
 
 export const knownCodes = (): string[] => [

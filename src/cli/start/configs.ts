@@ -278,7 +278,6 @@ function readConfig(
     memory,
     descriptorCount,
     emptyVariables: environment?.emptyVariables ?? new Map(),
-    isExisting: (directory) => !options.memory && hasIdentity(directory),
   });
   const { config, errors, withoutEffect } = loaded;
   const warnings = [...loaded.warnings, ...loaded.doubts];

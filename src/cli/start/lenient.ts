@@ -25,9 +25,9 @@ export function loadLeniently(input: BrokerConfigInput): LoadedBrokerConfig {
     overrides.delete(name);
     changes.push(`${name} is ignored: the Java class ${value} cannot be loaded.`);
   }
-  // Some checks run only after others have passed. Faults are tolerated as on an existing directory.
+  // Some checks run only after others have passed.
   for (;;) {
-    const loaded = loadBrokerConfig({ ...input, overrides, isExisting: () => true });
+    const loaded = loadBrokerConfig({ ...input, overrides });
     const change = loaded.errors === null ? null : repair(overrides, loaded.errors[0]!);
     if (change === null) {
       const unused = loaded.withoutEffect.map((name) => `${name} has no effect in Pyralog.`);

@@ -1,5 +1,5 @@
 /** The properties files in the images' configuration directories, which start scripts edit and users replace. */
-import { hasEmptyValue } from '../empty-values';
+import { hasEmptyValue, isAlwaysRefusedEmpty } from '../empty-values';
 import { sampleValues } from '../sample-values';
 import { type ContainerSources, type Dialect, type ImageSettings, propertiesAt } from './variables';
 
@@ -32,7 +32,8 @@ export function withBaseFiles(
     warnings.push(...file.warnings);
     if (file.problem !== null) problems.push(file.problem);
     const edited = [...file.values].filter(
-      ([key, value]) => (value !== '' || hasEmptyValue(key)) && value !== sample.values.get(key),
+      ([key, value]) =>
+        (value !== '' || hasEmptyValue(key) || isAlwaysRefusedEmpty(key)) && value !== sample.values.get(key),
     );
     for (const [key, value] of edited) {
       // Both keys set the id.

@@ -1,6 +1,7 @@
 /** Authorizes requests like Kafka's StandardAuthorizer (KIP-801). */
 
 import type { BrokerConfig } from '../../config/broker-config';
+import { AUTHORIZER_REMEDY, STANDARD_AUTHORIZER } from '../../config/protections';
 import { logEvent } from '../../telemetry/events';
 import type { Logger } from '../../telemetry/logger';
 import { type Principal, principalText, thisBroker } from '../principal';
@@ -47,15 +48,25 @@ const EVENT_FIELDS: Readonly<Record<number, string>> = {
   [Resource.transactionalId]: 'transaction',
 };
 
-const SUPPORTED_CLASS = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
-
 /** null: the settings name no authorizer, and every client may do everything. @throws RefusedSettingError */
 export function authorizerOf(options: AuthorizerOptions): Authorizer | null {
   const name = options.config.value('authorizer.class.name')?.trim() ?? '';
   if (name === '') return null;
-  if (name !== SUPPORTED_CLASS)
-    throw new RefusedSettingError(`authorizer.class.name=${name}: only ${SUPPORTED_CLASS} is supported`);
+  if (name !== STANDARD_AUTHORIZER)
+    throw new RefusedSettingError(`authorizer.class.name=${name}: only ${STANDARD_AUTHORIZER} is supported`);
   return new Authorizer(options);
+}
+
+/**
+ * An authorizer can get lost through a misspelled key, another file, a restore or an import. Only the ACLs then show that
+ * the data was protected. @throws RefusedSettingError
+ */
+export function checkAclsEnforced(config: BrokerConfig, aclCount: number): void {
+  if (aclCount > 0 && !config.isSet('authorizer.class.name'))
+    throw new RefusedSettingError(
+      `The cluster has ACLs, but this node has no authorizer, so every client could do everything. ${AUTHORIZER_REMEDY} ` +
+        'To delete the ACLs, start with the authorizer and use `pyralog acl remove` as a super user.',
+    );
 }
 
 export class Authorizer {

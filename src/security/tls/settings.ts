@@ -46,11 +46,20 @@ export function readTlsSettings(
     clientCertificates: clientCertificatesOf(config, listener),
     checksHostName: value('ssl.endpoint.identification.algorithm') !== null,
   };
+  if (listener.isRemote !== true) checkTrustedClients(settings, listener);
   const path = value('ssl.keystore.location');
   explained(`Listener ${listener.name}`, () => check({ ...settings, own: null, trusted: null }));
   const key = path === null ? 'ssl.keystore.certificate.chain' : 'ssl.keystore.location';
   explained(path === null ? key : `${key}=${path}`, () => check(settings), key);
   return settings;
+}
+
+/** Without a trust store the public authorities apply, from which anyone can get a certificate. */
+function checkTrustedClients({ clientCertificates, trusted }: TlsSettings, { name }: TlsListener): void {
+  if (clientCertificates !== 'none' && trusted === null)
+    throw new RefusedSettingError(
+      `Listener ${name} asks for client certificates but has no trust store, so it would accept those of any public authority: set ssl.truststore.location to the authorities of your clients, or set ssl.client.auth to none`,
+    );
 }
 
 /** Checks a key that `config` alters before it is decrypted. One that is already in use passes. @throws RefusedSettingError */
@@ -104,6 +113,7 @@ export function readUsableTlsSettings(
   for (const read of parts) {
     try {
       const next = { ...settings, ...read() };
+      checkTrustedClients(next, listener);
       check(next);
       settings = next;
     } catch {

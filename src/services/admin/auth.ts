@@ -36,7 +36,7 @@ export const accessPolicyOf = (config: BrokerConfig): Omit<AccessPolicy, 'tests'
   isRestricted: isRestricted(config),
 });
 
-/** null if none is set. No request matches an empty token. */
+/** null if none is set. */
 export const adminTokenOf = (config: Pick<BrokerConfig, 'value'>): string | null =>
   config.value('admin.token')?.trim() ?? null;
 

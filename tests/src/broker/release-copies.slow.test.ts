@@ -174,7 +174,9 @@ test.each([
   const directory = join(scratch, `${name}-restored`);
   const backup = unpack(filesOf(join(__dirname, 'testdata', name)), join(scratch, name));
   const { layout } = await restoreFolder(backup, directory, {}, () => {});
-  const broker = await Broker.start({ nodes: layout?.nodeIds.length, storage: { directory } });
+  // Some of the directories have ACLs.
+  const config = { 'authorizer.class.name': 'none' };
+  const broker = await Broker.start({ nodes: layout?.nodeIds.length, storage: { directory }, config });
   const cluster = new Cluster({
     bootstrap: parseBootstrap(broker.bootstrapServers)!,
     clientId: 'test',

@@ -105,8 +105,7 @@ test('a protection that is not served refuses the start and says so in one line'
     'principal.builder.class=com.example.Names, create.topic.policy.class.name=com.example.Policy, client.quota.callback.class=com.example.Quotas: Java classes cannot be loaded. Remove the setting only if you do not rely on it.',
   ]);
   const harmless = {
-    'authorizer.class.name': '',
-    'ssl.client.auth': 'required',
+    'authorizer.class.name': 'none',
     // They would protect listeners that are not there.
     'sasl.enabled.mechanisms': 'PLAIN',
   };

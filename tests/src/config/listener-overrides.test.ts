@@ -38,13 +38,12 @@ test.each([
 test.each([
   ['listener.name.extern.ssl.client.auth=none', /no such listener/],
   ['listener.name.extern.ssl.keystore.location=broker.pem', /no such listener/],
-  ['listener.name.plaintext.ssl.client.auth=required', /has the protocol PLAINTEXT/],
+  ['listener.name.plaintext.ssl.client.auth=requested', /has the protocol PLAINTEXT/],
   [
     'listener.name.SASL_SSL.plain.sasl.jaas.config=SECRET',
     /write it as listener.name.sasl_ssl.plain.sasl.jaas.config.$/,
   ],
   ['ssl.client.auth=required', /does not apply to the SASL listener SASL_SSL/],
-  ['super.users=User:admin', /every client may do everything/],
 ])('%s gets a warning', (line, pattern) => {
   expect(messages(line)).toEqual([expect.stringMatching(new RegExp(`^warning: .*${pattern.source}`))]);
 });

@@ -2,12 +2,8 @@
 import { existsSync } from 'node:fs';
 import type { BrokerConfig } from '../../../config/broker-config';
 import { isAlone } from '../../../config/quorum';
-import {
-  ACLS_IN_ZOOKEEPER,
-  allowsEveryoneWithoutAcls,
-  hasAuthorizer,
-} from '../../../data-dir/zookeeper-acls';
-import { counted } from '../../../text/counted';
+import { ACLS_IN_ZOOKEEPER, allowsEveryoneWithoutAcls } from '../../../data-dir/zookeeper-acls';
+import { checkAclsEnforced } from '../../../security/authorizer/authorizer';
 import { KafkaDirectoryError } from '../errors';
 import { randomAt } from '../new-stores';
 import type { Reporter } from '../reporter';
@@ -41,11 +37,7 @@ export async function planFirstStart(
     throw new KafkaDirectoryError(`its cluster also has broker ${plan.absentIds.join(', ')}. ${ofCluster}`);
   if (plan.usesZooKeeper && allowsEveryoneWithoutAcls(config))
     throw new KafkaDirectoryError(ACLS_IN_ZOOKEEPER);
-  const aclCount = plan.records.filter(({ kind }) => kind === 'acl').length;
-  if (aclCount > 0 && !hasAuthorizer(config))
-    reporter.warn(
-      `Kafka had ${counted(aclCount, 'ACL')}, which have no effect without authorizer.class.name`,
-    );
+  checkAclsEnforced(config, plan.records.filter(({ kind }) => kind === 'acl').length);
   const clusterId = config.clusterId ?? plan.clusterId;
   if (plan.clusterId !== null && clusterId !== plan.clusterId)
     reporter.warn(`Using the configured cluster.id=${clusterId} instead of Kafka's ${plan.clusterId}`);

@@ -62,9 +62,7 @@ export async function importKafka(options: ImportOptions, reporter: Reporter): P
   );
   const aclCount = plan.records.filter(({ kind }) => kind === 'acl').length;
   if (aclCount > 0)
-    reporter.warn(
-      `Kafka had ${counted(aclCount, 'ACL')}, which have no effect without authorizer.class.name`,
-    );
+    reporter.warn(`Kafka had ${counted(aclCount, 'ACL')}, so start the brokers with authorizer.class.name`);
   const stage = async (directory: string): Promise<Staging> => {
     const staging = await (merged === null ? stageBeside : stageIn)(directory, plan.sources);
     return plan.usesZooKeeper ? withZooKeeperMark(staging) : staging;

@@ -79,7 +79,7 @@ test('topics without a rule are open only if the settings say so', () => {
 });
 
 test('a setting that it cannot follow ends the start', () => {
-  expect(made({ 'authorizer.class.name': '' })).toBeNull();
+  expect(made({ 'authorizer.class.name': 'none' })).toBeNull();
   expect(() => made({ 'authorizer.class.name': 'com.example.Rules' })).toThrow('only org.apache.kafka');
   expect(() => made({ 'super.users': 'bob' })).toThrow('super.users: bob has no type; write User:bob');
   expect(() => made({ 'super.users': ':bob' })).toThrow(':bob has no type; write User:bob');

@@ -14,6 +14,7 @@ function sessionOf(shown: string | null, settings: Record<string, string>): Clie
   const config = defaultBrokerConfig({
     listeners: 'SSL://:9093',
     'ssl.keystore.location': certificatePath('broker'),
+    'ssl.truststore.location': certificatePath('ca'),
     ...settings,
   });
   const files = { read: (path: string) => readFileSync(path), watch: () => () => {} };

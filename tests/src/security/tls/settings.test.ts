@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import { type BrokerConfig, defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { checkTls } from '../../../../src/host/node/secure-server';
-import { readTlsSettings } from '../../../../src/security/tls/settings';
+import { readTlsSettings, readUsableTlsSettings } from '../../../../src/security/tls/settings';
 import { certificatePath, certificateText } from '../../../support/certificates';
 
 const files = { read: (path: string) => readFileSync(path) };
@@ -50,6 +50,7 @@ test('a listener has its own values', () => {
     settingsOf({
       'ssl.keystore.location': '/nowhere',
       [own('ssl.keystore.location')]: certificatePath('broker'),
+      'ssl.truststore.location': certificatePath('ca'),
       'ssl.client.auth': 'required',
       [own('ssl.client.auth')]: 'requested',
       [own('ssl.enabled.protocols')]: 'TLSv1.3',
@@ -58,6 +59,17 @@ test('a listener has its own values', () => {
   ).toMatchObject({
     clientCertificates: 'requested',
     versions: ['TLSv1.3', 'TLSv1.3'],
+  });
+});
+
+test.each(['required', 'requested'])('ssl.client.auth=%s never trusts the public authorities', (mode) => {
+  const asking = { ...stored, 'ssl.client.auth': mode };
+  expect(refused(asking)).toContain('has no trust store');
+  // Altered settings that an earlier release has stored.
+  const altered = config(asking);
+  expect(readUsableTlsSettings(altered, altered.listeners[0]!, files, settingsOf(stored))).toMatchObject({
+    clientCertificates: mode,
+    trusted: '',
   });
 });
 

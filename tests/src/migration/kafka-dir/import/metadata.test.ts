@@ -449,7 +449,7 @@ describe('a first start', () => {
 
   test.each<[Record<string, string>, RegExp, Files]>([
     [{}, /^$/, kraftNode([quota])],
-    [{}, /^Kafka had 1 ACL,/, kraftNode([acl(1)])],
+    [{}, /The cluster has ACLs, but this node has no authorizer/, kraftNode([acl(1)])],
     [open, /^$/, kraftNode([acl(1)])],
     [open, /Error: .*ZooKeeper/, zooKeeperNode(1)],
     [{ 'cluster.id': 'mine' }, /^Using the configured cluster.id=mine/, kraftNode([END])],

@@ -1,0 +1,171 @@
+/**
+ * Finds protections that are empty or have no effect. They fail the start, because the broker would be more open than
+ * its settings suggest. Each message also tells how to run without the protection.
+ */
+import { isAlwaysRefusedEmpty } from './empty-values';
+import { baseKeyOfListenerKey } from './listener-keys';
+import { overrideOf } from './listener-overrides';
+import { guessedProtocols, type ListenerConfig, parseListeners } from './listeners';
+
+const AUTHORIZER = 'authorizer.class.name';
+const MAP = 'listener.security.protocol.map';
+
+/** The value of authorizer.class.name with which a user states that no ACLs are to be enforced. */
+export const NO_AUTHORIZER = 'none';
+
+export interface ProtectionInput {
+  /** Parsed, without defaults. */
+  readonly settings: ReadonlyMap<string, string>;
+  /** The settings that have variables of a config provider. */
+  readonly unresolved: ReadonlyMap<string, string>;
+  /** The variables that count as unset because they are empty, by the setting that each names. */
+  readonly emptyVariables: ReadonlyMap<string, string>;
+  defaultValue(key: string): string | null;
+}
+
+export function protectionErrors(input: ProtectionInput): string[] {
+  const { defaultValue, settings } = input;
+  const value = (key: string): string | null => settings.get(key) ?? defaultValue(key);
+  const { controllerListeners, controllers, listeners, problems } = parseListeners(value);
+  // The errors in the listeners are reported instead.
+  if (problems.length > 0) return [];
+  const own = [...listeners, ...controllerListeners];
+  const hasSecurity =
+    [...own, ...controllers].some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT') ||
+    [...settings].some(([name, text]) => OF_TLS_OR_SASL.test(name) && text.trim() !== '');
+  const empty = emptyProtections(input, hasSecurity);
+  // An empty value is often the cause of the other errors.
+  if (empty.length > 0) return empty;
+  return [
+    ...guessedProtocols(settings, defaultValue).map(
+      ({ name, securityProtocol }) =>
+        `No security protocol defined for listener ${name}: ${MAP} omits it, although the settings ask for TLS or SASL. Add ${name} with the protocol that it needs, or ${name}:${securityProtocol} if that is intended.`,
+    ),
+    ...unusedAuthentication(settings, own),
+    ...unusedAclSettings(settings),
+  ];
+}
+
+const OF_TLS_OR_SASL =
+  /(?:^|\.)(?:ssl\.keystore\.(?:location|key)|sasl\.(?:jaas\.config|enabled\.mechanisms)|java\.security\.auth\.login\.config)$/;
+
+interface Protection {
+  readonly keys: RegExp;
+  /** What would hold without a value. */
+  readonly effect: string;
+  /** How to state that this is intended; by default the setting is removed. */
+  readonly waiver?: string;
+  /** It protects nothing on a node without TLS and SASL. */
+  readonly needsSecurity?: boolean;
+}
+
+const PROTECTIONS: readonly Protection[] = [
+  {
+    keys: /^authorizer\.class\.name$/,
+    effect: 'every client could do everything',
+    waiver: `set it to ${NO_AUTHORIZER}`,
+  },
+  { keys: /^admin\.token$/, effect: 'the admin port and the console would need no token' },
+  { keys: /^console\.mode$/, effect: 'the console might be on', waiver: 'set it to auto' },
+  { keys: /^delete\.topic\.enable$/, effect: 'clients could delete topics', waiver: 'set it to true' },
+  { keys: /^(?:admin|http|registry|rest)\.security\./, effect: 'an HTTP port might lack TLS or a login' },
+  { keys: /^(?:admin|http)\.allowed\.hosts$/, effect: 'an HTTP port might accept any host name' },
+  {
+    keys: /^(?:admin|registry|rest)\.host$/,
+    effect: 'the port might accept other machines',
+    waiver: 'set it to 0.0.0.0',
+  },
+  {
+    keys: /^(?:listeners|listener\.security\.protocol\.map)$/,
+    effect: 'the listeners might have neither TLS nor SASL',
+    needsSecurity: true,
+  },
+  {
+    keys: /^ssl\.client\.auth$/,
+    effect: 'clients would need no certificate',
+    waiver: 'set it to none',
+    needsSecurity: true,
+  },
+  {
+    keys: /^ssl\.principal\.mapping\.rules$/,
+    effect: 'clients might have other names than their ACLs',
+    waiver: 'set it to DEFAULT',
+    needsSecurity: true,
+  },
+  {
+    keys: /^ssl\.endpoint\.identification\.algorithm$/,
+    effect: 'the host names of other brokers would not be checked',
+    waiver: 'write the empty value itself',
+    needsSecurity: true,
+  },
+  {
+    keys: /^sasl\.(?:oauthbearer\.(?:expected\..+|jwks\.endpoint\.url|jwt\.validator\.class)|server\.callback\.handler\.class)$/,
+    effect: 'logins would lack one of their checks',
+    needsSecurity: true,
+  },
+];
+
+/** Compose and shells expand an unset variable to nothing, and a config provider returns nothing for an empty secret. */
+function emptyProtections(
+  { defaultValue, emptyVariables, settings, unresolved }: ProtectionInput,
+  hasSecurity: boolean,
+): string[] {
+  const keyOf = (name: string): string => baseKeyOfListenerKey(name) ?? name;
+  const causes = new Map<string, string>();
+  for (const [name, variable] of emptyVariables) {
+    const key = keyOf(name);
+    const isInherited = settings.has(key) && settings.get(key) !== defaultValue(key);
+    if (!settings.has(name) && !isInherited) causes.set(name, `${variable} is empty`);
+  }
+  for (const [name, text] of settings) {
+    if (text.trim() !== '') continue;
+    if (unresolved.has(name)) causes.set(name, `${name} has a variable that resolves to nothing`);
+    else if (isAlwaysRefusedEmpty(name)) causes.set(name, `${name} is empty`);
+  }
+  return [...causes].flatMap(([name, cause]) => {
+    const protection = PROTECTIONS.find(({ keys }) => keys.test(keyOf(name)));
+    if (protection === undefined || (protection.needsSecurity && !hasSecurity)) return [];
+    const { effect, waiver = 'remove it' } = protection;
+    return `${cause}, so ${effect}. Give it a value, or ${waiver} if that is intended.`;
+  });
+}
+
+/** Authentication that no listener asks for, as when the protocol map is empty or names a listener twice. */
+function unusedAuthentication(
+  settings: ReadonlyMap<string, string>,
+  listeners: readonly ListenerConfig[],
+): string[] {
+  const protocols = new Map(listeners.map(({ name, securityProtocol }) => [name, securityProtocol]));
+  // An HTTP port may use the users or the TLS settings of a listener that does not use them itself.
+  const ofHttp = ['admin', 'registry', 'rest'].map((port) => settings.get(`${port}.security.protocol`) ?? '');
+  const hasSasl = (own: string): boolean => [own, ...ofHttp].some((one) => one.startsWith('SASL_'));
+  const hasTls = (...own: string[]): boolean => [...own, ...ofHttp].some((one) => one.endsWith('SSL'));
+  const remedy = `Correct listeners or ${MAP}, or remove the setting if that is intended.`;
+  return [...settings].flatMap(([name, text]) => {
+    if (name === 'ssl.client.auth' && text === 'required' && !hasTls(...protocols.values()))
+      return `${name} has no effect: no listener uses TLS, so clients would need no certificate. ${remedy}`;
+    const { key, listener = '' } = overrideOf(name, protocols.keys()) ?? {};
+    const protocol = protocols.get(listener)!;
+    const lacking =
+      (key === 'sasl.jaas.config' && text.trim() !== '' && !hasSasl(protocol) && 'password') ||
+      (key === 'ssl.client.auth' && text === 'required' && !hasTls(protocol) && 'certificate');
+    return lacking
+      ? `${name} has no effect: listener ${listener} has the protocol ${protocol}, so its clients would need no ${lacking}. ${remedy}`
+      : [];
+  });
+}
+
+/** These also reveal an authorizer whose key is misspelled. */
+function unusedAclSettings(settings: ReadonlyMap<string, string>): string[] {
+  const everyone = 'allow.everyone.if.no.acl.found';
+  if (settings.has(AUTHORIZER) || settings.get(everyone) === 'true') return [];
+  const name = ['super.users', everyone].find((key) => settings.get(key));
+  if (name === undefined) return [];
+  return [
+    `${name} has no effect without an authorizer, so every client could do everything. ${AUTHORIZER_REMEDY}`,
+  ];
+}
+
+export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+
+export const AUTHORIZER_REMEDY = `Set ${AUTHORIZER} to ${STANDARD_AUTHORIZER}, or to ${NO_AUTHORIZER} if that is intended.`;
