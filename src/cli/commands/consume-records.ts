@@ -47,7 +47,6 @@ type Stop = Pick<Ending, 'begin' | 'isReached' | 'pollMs' | 'stop' | 'take' | 'u
 /** Decides when to stop: after a record count, an idle timeout, an interrupt, or when the output is closed. */
 export class Ending {
   #isStopped = false;
-  #hasBegun = false;
   readonly #readers = readersOfOutput();
   readonly #idleMs: number;
   #left: number;
@@ -56,7 +55,7 @@ export class Ending {
   #onStop: (() => void) | null = null;
   readonly stop = (_signal?: string, signalNumber?: number): void => {
     this.#isStopped = true;
-    this.#signalNumber = signalNumber ?? null;
+    this.#signalNumber ??= signalNumber ?? null;
     this.#onStop?.();
   };
 
@@ -87,13 +86,8 @@ export class Ending {
     return Math.min(POLL_MS, this.#idleMs);
   }
 
-  get hasBegun(): boolean {
-    return this.#hasBegun;
-  }
-
-  /** Notes that reading begins, and resets the idle timeout. */
+  /** Resets the idle timeout. */
   begin(): void {
-    this.#hasBegun = true;
     this.#lastMs = performance.now();
   }
 

@@ -140,8 +140,8 @@ async function consume(
   try {
     if (argv.table) await printTable(session.cluster, topics[0]!, tableTimeOf(argv), decoder, ending);
     else await consumeRecords(session.cluster, what, show, ending);
-    // Scripts of earlier releases get 0 when they stop a consumer that is reading.
-    if (endsAtEnd && !ending.hasBegun) process.exitCode ||= ending.signalCode;
+    // A signal is the regular end only of a consumer that has no other.
+    if (endsAtEnd || argv.num !== undefined) process.exitCode ||= ending.signalCode;
     if (what.isDryRun) tellDryRun();
   } finally {
     ending.close();

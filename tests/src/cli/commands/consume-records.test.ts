@@ -328,9 +328,14 @@ test('a signal ends a member with 0 while its group has no coordinator', async (
   expect(await interrupt(cluster, '-g g', isDue)).toBe('');
 });
 
-test('a signal ends consume -e with 0 once it reads, as in earlier releases', async () => {
+test.each([
+  ['-e', 'exit 143\n'],
+  ['-e --json -g g', 'exit 143\n'],
+  ['-n 5', 'exit 143\n'],
+  ['-o start', ''],
+])('a signal ends consume %s with %j once it reads', async (options, expected) => {
   const { cluster, fetches } = await serveLogs({ t: [[1]] }, { recordsPerFetch: 0 });
-  expect(await interrupt(cluster, '-e', () => fetches.length > 0)).toBe('');
+  expect(await interrupt(cluster, options, () => fetches.length > 0)).toBe(expected);
 });
 
 test('after a signal, a member leaves its group behind a commit that gets no response', async () => {
