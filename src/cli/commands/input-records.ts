@@ -88,7 +88,6 @@ export class InputRecords {
     // Options for splitting a line imply text input.
     const splits = nullOnEmpty || [delimiter, key, keyDelimiter].some((option) => option !== undefined);
     this.#format = json && !splits ? null : 'text';
-    if (delimiter !== undefined || !json) this.#warned.add('text');
     const unit = wrongUnitOf(timestamp);
     if (unit !== null) warn(`--timestamp ${timestamp} looks like ${unit}, but is taken as Unix milliseconds`);
   }
@@ -122,7 +121,7 @@ export class InputRecords {
     }
   }
 
-  /** `--json` also selects the output format, so the input may be text, including JSON that is not a record. */
+  /** `--json` also selects the output format, so the input may be text, unless it begins with an object. */
   #formatOf(first: JsonItem | InputError): 'json' | 'text' {
     if (first instanceof InputError) {
       if (!beginsAsRecord.test(this.#heldText())) return 'text';
@@ -133,9 +132,7 @@ export class InputRecords {
       expectRecord(fieldsOf(first.node));
       return 'json';
     } catch (error) {
-      const reason = (error as Error).message;
-      this.#warnOnce('text', first.line, `not a record (${reason}), so every line is sent as text`);
-      return 'text';
+      throw new ArgumentError(`Line ${first.line}: not a record (${(error as Error).message}). ${AS_TEXT}`);
     }
   }
 
@@ -221,14 +218,9 @@ export class InputRecords {
       }
     }
     if (lines.length > 0) this.#dueMs = null;
+    if (this.#options.json && !isRaw) this.#expectNoRecord(lines);
     for (const bytes of lines) {
       const line = ++this.#line;
-      if (!this.#warned.has('text') && beginsAsRecord.test(bytes.toString('latin1', 0, 32)))
-        this.#warnOnce(
-          'text',
-          line,
-          'sent as text, because --json reads records only if the input begins with one, and without -k, -K and -Z',
-        );
       if (!isRaw && bytes.includes(CARRIAGE_RETURN))
         this.#warnOnce(
           'return',
@@ -238,6 +230,16 @@ export class InputRecords {
       if (skipsBlanks && bytes.every((byte) => byte === SPACE || byte === TAB)) continue;
       yield this.#fromText(bytes, this.#options.timestamp ?? nowMs, line);
     }
+  }
+
+  /** Checks the lines together, so that a file of records below a stray first line stores nothing. */
+  #expectNoRecord(lines: readonly Buffer[]): void {
+    const index = lines.findIndex((bytes) => beginsAsRecord.test(bytes.toString('latin1', 0, 32)));
+    if (index < 0) return;
+    throw new InputError(
+      this.#line + index + 1,
+      `this looks like a record, but --json reads records only if the input begins with one, and without -k, -K and -Z. ${AS_TEXT}`,
+    );
   }
 
   #warnOnce(kind: string, line: number, message: string): void {

@@ -1,5 +1,7 @@
 import { type InputOptions, InputRecords } from '../../../../src/cli/commands/input-records';
+import { ArgumentError } from '../../../../src/cli/commands/output';
 import { recordJson } from '../../../../src/client/consume/record-lines';
+import { SeededRandom } from '../../../sim/random';
 
 const options: InputOptions = {
   json: false,
@@ -118,15 +120,40 @@ test('fields may be left out; options of the command win or add', () => {
 });
 
 test.each([
-  ['text', 'first'],
-  ['another object', '{"id":1}'],
-  ['an object with other fields', '{"value":1,"unit":"C"}'],
-  ['a list', '[1]'],
-  ['a log line', '[INFO] started'],
-])('with --json %s is still the value itself, with a warning', (_, line) => {
+  ['text', 'first', 4],
+  ['another object', '{"id":1}', 3],
+  ['an object with other fields', '{"value":1,"unit":"C"}', 3],
+  ['a record without a value', '{"key":"7","partition":0}', 3],
+  ['a list', '[1]', 4],
+  ['a log line', '[INFO] started', 4],
+])('--json refuses records below %s, unless -D makes them text', (_, line, number) => {
   const lines = ['# First', '', line, '{"value":"v"}'];
-  expect(values(lines, { json: true })).toEqual(lines);
-  expect(warnings).toEqual([expect.stringMatching(/^Line [34]: .*sent as text/)]);
+  expect(() => read(lines, { json: true })).toThrow(new RegExp(`^Line ${number}: .*add -D '\\\\n'$`));
+  expect([values(lines, { json: true, delimiter: '\\n' }), warnings]).toEqual([lines, []]);
+});
+
+test('whatever damages the first line of a file of records, --json stores no line of it as text', () => {
+  const random = new SeededRandom(1);
+  const first = '{"key":"7","value":"hat","partition":0}';
+  const pieces = ['', '"', ',', ':', '{', '}', '[', ' ', '#', 'x', '\n', '"note":1,', '% '];
+  const outcomes = new Set<string>();
+  for (let round = 0; round < 2_000; round++) {
+    const at = random.below(first.length);
+    const line = first.slice(0, at) + random.pick(pieces) + first.slice(at + random.below(15));
+    const input = new InputRecords({ ...options, json: true }, () => {});
+    const stored: string[] = [];
+    try {
+      for (const { value } of input.add(Buffer.from(`${line}\n{"key":"8","value":"cap"}\n`), true, 5))
+        stored.push(`${value}`);
+    } catch (error) {
+      expect([line, error instanceof ArgumentError, stored.includes(line)]).toEqual([line, true, false]);
+      outcomes.add('refused');
+      continue;
+    }
+    expect([line, stored.at(-1)]).toEqual([line, 'cap']);
+    outcomes.add('read');
+  }
+  expect(outcomes.size).toBe(2);
 });
 
 test('plain text with --json gets no warning, and a broken first record is not sent as text', () => {
@@ -137,9 +164,15 @@ test('plain text with --json gets no warning, and a broken first record is not s
   );
 });
 
-test('options that divide lines make them text', () => {
-  expect(values(['{"value":"v"}'], { json: true, keyDelimiter: '|' })).toEqual(['{"value":"v"}']);
-});
+test.each([{ keyDelimiter: '|' }, { key: 'k' }, { nullOnEmpty: true }])(
+  '--json with %j reads text, and refuses records',
+  (own) => {
+    expect(values(['{"id":1}'], { json: true, ...own })).toEqual(['{"id":1}']);
+    expect(() => read(['{"value":"v"}'], { json: true, ...own })).toThrow(
+      /^Line 1: this looks like a record/,
+    );
+  },
+);
 
 test.each([
   ['{"value":}', 'invalid JSON'],
@@ -208,7 +241,7 @@ test('a string keeps its quotes only on a side that is encoded', () => {
 
 test("kcat's fields make a record only beside a topic", () => {
   expect(values(['{"topic":"t","ts":1,"payload":"v"}'], { json: true })).toEqual(['v']);
-  expect(values(['{"ts":1,"value":"v"}'], { json: true })).toEqual(['{"ts":1,"value":"v"}']);
+  expect(() => read(['{"ts":1,"value":"v"}'], { json: true })).toThrow('ts: unknown field');
 });
 
 test('with -D, a carriage return is data without a warning', () => {
