@@ -165,7 +165,7 @@ paths:
           schema: { type: integer }
         - name: isolation_level
           in: query
-          schema: { type: string, enum: [ read_uncommitted, read_committed ] }
+          schema: { type: string, enum: [ read_uncommitted, read_committed ], default: read_committed }
         - name: allow_partial
           in: query
           description: Leaves out the partitions that have no leader, instead of failing. True by default, unless the read starts at earliest or its response has no cursor.
@@ -217,7 +217,7 @@ paths:
           schema: { type: integer }
         - name: isolation_level
           in: query
-          schema: { type: string, enum: [ read_uncommitted, read_committed ] }
+          schema: { type: string, enum: [ read_uncommitted, read_committed ], default: read_committed }
         - name: allow_partial
           in: query
           description: Leaves out the partitions that have no leader, instead of failing. True by default, unless the read starts at earliest or its response has no cursor.
@@ -386,6 +386,7 @@ paths:
       - { $ref: '#/components/parameters/instance' }
     post:
       summary: Commit each given offset plus one, or all positions
+      description: After an event stream, the offsets are required.
       tags: [ v2 ]
       requestBody:
         required: false
@@ -434,6 +435,10 @@ paths:
         - name: include
           in: query
           description: headers, timestamp, or both with a comma.
+          schema: { type: string }
+        - name: Last-Event-ID
+          in: header
+          description: An event stream resumes after this event, or else at the committed offsets.
           schema: { type: string }
       responses:
         '200':
@@ -1170,7 +1175,7 @@ components:
           enum: [ binary, json, avro, jsonschema, protobuf, string ]
         auto.offset.reset: { type: string, enum: [ earliest, latest, none ] }
         auto.commit.enable: { type: [ boolean, string ] }
-        isolation.level: { type: string, enum: [ read_uncommitted, read_committed ] }
+        isolation.level: { type: string, enum: [ read_uncommitted, read_committed ], default: read_committed }
         fetch.min.bytes: { type: integer }
         consumer.request.timeout.ms: { type: integer }
         topic.metadata.refresh.interval.ms: { type: integer, minimum: 100, maximum: 3600000, default: 5000 }

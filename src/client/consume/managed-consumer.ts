@@ -185,10 +185,14 @@ export class ManagedConsumer {
     });
   }
 
-  /** null: the current positions. */
-  commit(offsets: readonly OffsetToCommit[] | null): Promise<void> {
+  /**
+   * @param offsets  null: the current positions.
+   * @param advances  Whether the offsets also become the positions, for a caller that reads ahead of them.
+   */
+  commit(offsets: readonly OffsetToCommit[] | null, advances = false): Promise<void> {
     return this.#run(async () => {
       await (offsets === null ? this.#refresh() : this.#joinIfNeeded());
+      if (advances) this.#assigned.mover()(offsets?.filter((one) => this.#assigned.has(one)) ?? []);
       if (await this.#commit(offsets ?? this.#assigned.positions.filter((one) => this.#exists(one)))) return;
       throw new ConsumerStateError('ILLEGAL_STATE', 'The group has rebalanced; read again before you commit');
     });

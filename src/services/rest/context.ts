@@ -73,6 +73,7 @@ export interface RestSettings {
   /** The defaults of new instances. */
   readonly autoOffsetReset: 'earliest' | 'latest' | 'none';
   readonly isAutoCommit: boolean;
+  /** Also the default of reads without a group. */
   readonly isolation: 'read_uncommitted' | 'read_committed';
 }
 
@@ -88,7 +89,7 @@ export const defaultRestSettings: RestSettings = {
   brokerTimeoutMs: 30_000,
   autoOffsetReset: 'latest',
   isAutoCommit: true,
-  isolation: 'read_uncommitted',
+  isolation: 'read_committed',
 };
 
 export interface RestContext {

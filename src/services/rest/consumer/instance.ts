@@ -1,5 +1,6 @@
 /** A consumer instance: its settings, and the operations under its URL. */
 
+import { ErrorCode } from '../../../../protocol';
 import { comparePartitions, partitionKey, type TopicPartition } from '../../../client/admin/offsets';
 import { pause } from '../../../client/cluster';
 import type { PartitionOffset } from '../../../client/consume/assignment';
@@ -7,8 +8,11 @@ import { ConsumerStateError } from '../../../client/consume/consumer-errors';
 import {
   ManagedConsumer,
   METADATA_AGE_MS_MAX,
+  type Snapshot,
   type TopicFilter,
 } from '../../../client/consume/managed-consumer';
+import { ResponseError } from '../../../client/errors';
+import { randomOctets } from '../../../client/random';
 import { negotiate } from '../../../http/media-types';
 import type { MemoryAccount } from '../../../http/memory';
 import type { Caller } from '../../../security/principal';
@@ -33,12 +37,12 @@ import { KEEP_ALIVE_MS } from './events';
 import {
   ISOLATION_LEVELS,
   jsonList,
-  type PageRecord,
   type PageResources,
   READ_TIMEOUT_MS_MAX,
   readPage,
   rotated,
 } from './page';
+import { type Reading, StreamCursor } from './stream-cursor';
 
 export type Operation = keyof typeof operations;
 
@@ -49,6 +53,9 @@ export interface InstanceRequest {
   readonly accept: string;
   /** Absent in a request from a broker of an older version. */
   readonly clientAddress?: string;
+  /** The same for all reads of one event stream. */
+  readonly streamId?: string;
+  readonly lastEventId?: string | undefined;
 }
 
 /** The part of a request that stays on its broker. */
@@ -122,6 +129,10 @@ export class Instance {
   requestCount = 0;
   #readCount = 0;
   #lastRead: Promise<unknown> = Promise.resolve();
+  /** Of the last event stream, even if it has ended; null after an ordinary read. */
+  #cursor: StreamCursor | null = null;
+  /** See `StreamCursor.begin`. */
+  #seekIds: ReadonlyMap<string, string> = new Map();
 
   constructor(
     private readonly context: RestContext,
@@ -158,10 +169,60 @@ export class Instance {
     }
   }
 
-  /** Reads run one at a time. Positions advance only if the client is still there. */
-  read(input: InstanceInput, timeoutMs: number): Promise<readonly PageRecord[]> {
+  /** Whether the client may have received records beyond the consumer's positions. */
+  get hasStreamed(): boolean {
+    return this.#cursor !== null;
+  }
+
+  /** Makes event streams continue at the positions of these partitions. An empty list stands for all. */
+  noteSeek(partitions: readonly TopicPartition[]): void {
+    const seekId = randomOctets(8).toString('hex');
+    const moved = new Set(partitions.map(partitionKey));
+    const keys = this.consumer.assignment.map(partitionKey);
+    this.#seekIds = new Map(
+      keys.flatMap((key) => {
+        const id = moved.size === 0 || moved.has(key) ? seekId : this.#seekIds.get(key);
+        return id === undefined ? [] : [[key, id] as const];
+      }),
+    );
+  }
+
+  /** Returns a JSON list. Positions advance only if the client is still there. */
+  async readRecords(input: InstanceInput, timeoutMs: number): Promise<string> {
+    this.#cursor = null;
+    const text = await this.#readInTurn(input, timeoutMs, ({ advance, positions }) => ({
+      from: positions,
+      finish(page) {
+        advance(page.positions);
+        return jsonList(page.records);
+      },
+    }));
+    return text ?? jsonList([]);
+  }
+
+  /** Replaces the previous stream, whose connection may have broken unnoticed. */
+  firstEvents(input: InstanceInput): Promise<string> {
+    this.#cursor = new StreamCursor(input.streamId, input.lastEventId);
+    return this.nextEvents(input, 0);
+  }
+
+  async nextEvents(input: InstanceInput, timeoutMs: number): Promise<string> {
+    const cursor = this.#cursor;
+    if (cursor === null || cursor.streamId !== input.streamId)
+      throw new RestError(RestErrorCode.ILLEGAL_STATE, 'A later request now reads from this instance');
+    const isCancelled = (): boolean => this.#cursor !== cursor || input.isCancelled();
+    const begin = ({ positions }: Snapshot): Reading => cursor.begin(positions, this.#seekIds);
+    return (await this.#readInTurn({ ...input, isCancelled }, timeoutMs, begin)) ?? '';
+  }
+
+  /** Reads run one at a time. null: the read was cancelled, or the group was not ready in time. */
+  #readInTurn(
+    input: InstanceInput,
+    timeoutMs: number,
+    begin: (snapshot: Snapshot) => Reading,
+  ): Promise<string | null> {
     const deadlineMs = performance.now() + timeoutMs;
-    const read = this.#lastRead.then(() => this.#read(input, deadlineMs));
+    const read = this.#lastRead.then(() => this.#read(input, deadlineMs, begin));
     this.#lastRead = read.then(
       () => {},
       () => {},
@@ -169,7 +230,11 @@ export class Instance {
     return read;
   }
 
-  async #read(input: InstanceInput, requestedDeadlineMs: number): Promise<readonly PageRecord[]> {
+  async #read(
+    input: InstanceInput,
+    requestedDeadlineMs: number,
+    begin: (snapshot: Snapshot) => Reading,
+  ): Promise<string | null> {
     const { config, consumer, context } = this;
     const query = queryFields(input.query);
     const included = (query.text('include')?.split(',') ?? []).map((name) =>
@@ -207,21 +272,22 @@ export class Instance {
         'topic',
         snapshot.positions.map(({ topic }) => topic),
       );
-      const from = rotated(snapshot.positions, this.#readCount++);
+      const reading = begin(snapshot);
+      const from = rotated(reading.from, this.#readCount++);
       try {
         const page = await readPage(consumer.fetcher, from, { ...options, deadlineMs, isCancelled });
         await input.checkCredentials();
-        if (!isCancelled()) {
-          snapshot.advance(page.positions);
-          return page.records;
-        }
+        if (!isCancelled()) return reading.finish(page);
       } catch (error) {
+        const isOutOfRange =
+          error instanceof ResponseError && error.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE;
+        if (isOutOfRange && !isCancelled()) this.#cursor?.reset();
         if (!(await consumer.maybeRecover(error)) && !snapshot.isStale()) throw error;
       }
       // A read that a rebalance has interrupted gets a second attempt even after its timeout.
       if (!isFirst && performance.now() >= deadlineMs) break;
     }
-    return [];
+    return null;
   }
 }
 
@@ -293,12 +359,11 @@ const matching =
 
 const seekTo =
   (end: 'earliest' | 'latest') =>
-  ({ consumer }: Instance, { body }: InstanceInput): Promise<void> =>
-    consumer.seekTo(end, partitionsOf(requiredBody(body, ['partitions'])));
-
-const eventsOf = (records: readonly PageRecord[]): InstanceResponse => ({
-  text: records.map((record) => `data: ${record.json}\n\n`).join(''),
-});
+  async (instance: Instance, { body }: InstanceInput): Promise<void> => {
+    const partitions = partitionsOf(requiredBody(body, ['partitions']));
+    await instance.consumer.seekTo(end, partitions);
+    instance.noteSeek(partitions);
+  };
 
 const operations = {
   subscribe,
@@ -311,7 +376,7 @@ const operations = {
   seekToBeginning: seekTo('earliest'),
   seekToEnd: seekTo('latest'),
 
-  seek({ consumer }: Instance, input: InstanceInput) {
+  async seek(instance: Instance, input: InstanceInput) {
     const body = requiredBody(input.body, ['offsets', 'timestamps']);
     const times = body
       .objects('timestamps', ['topic', 'partition', 'timestamp', 'metadata'])
@@ -319,7 +384,10 @@ const operations = {
         ...partitionOf(fields),
         timestamp: fields.timestamp('timestamp') ?? fields.missing('timestamp'),
       }));
-    return consumer.seek(offsetsOf(body) ?? [], times ?? []);
+    const offsets = offsetsOf(body) ?? [];
+    await instance.consumer.seek(offsets, times ?? []);
+    const moved = [...offsets, ...(times ?? [])];
+    if (moved.length > 0) instance.noteSeek(moved);
   },
 
   async commit(instance: Instance, input: InstanceInput) {
@@ -333,7 +401,12 @@ const operations = {
       'topic',
       (offsets ?? consumer.assignment).map(({ topic }) => topic),
     );
-    await consumer.commit(offsets ?? null);
+    if (!offsets && instance.hasStreamed)
+      throw new RestError(
+        RestErrorCode.ILLEGAL_STATE,
+        'The instance cannot know which events of its stream have arrived; send the offsets of the last records that you processed',
+      );
+    await consumer.commit(offsets ?? null, instance.hasStreamed);
     return json([]);
   },
 
@@ -365,12 +438,15 @@ const operations = {
       );
     const requestedMs = positive(queryFields(input.query), 'timeout') ?? timeoutMsMax ?? defaultTimeoutMs;
     const timeoutMs = Math.min(requestedMs, timeoutMsMax ?? requestedMs, READ_TIMEOUT_MS_MAX);
-    return { text: jsonList(await instance.read(input, timeoutMs)), contentType };
+    return { text: await instance.readRecords(input, timeoutMs), contentType };
   },
 
-  firstEvents: async (instance: Instance, input: InstanceInput) => eventsOf(await instance.read(input, 0)),
-  nextEvents: async (instance: Instance, input: InstanceInput) =>
-    eventsOf(await instance.read(input, KEEP_ALIVE_MS)),
+  firstEvents: async (instance: Instance, input: InstanceInput) => ({
+    text: await instance.firstEvents(input),
+  }),
+  nextEvents: async (instance: Instance, input: InstanceInput) => ({
+    text: await instance.nextEvents(input, KEEP_ALIVE_MS),
+  }),
 } as const;
 
 export const isOperation = (name: string): name is Operation => Object.hasOwn(operations, name);

@@ -41,10 +41,8 @@ export interface PageOptions {
   isCancelled(): boolean;
 }
 
-export interface PageRecord {
+export interface PageRecord extends PartitionOffset {
   readonly json: string;
-  readonly partition: number;
-  readonly offset: number;
 }
 
 export interface Page {
@@ -185,7 +183,7 @@ class PageBuilder {
         const message = `The record at ${where} exceeds the limit of ${recordLengthMax} bytes between brokers; send the request to the broker that created the instance`;
         throw new RestError(RestErrorCode.TOO_LARGE, message);
       }
-      this.records.push({ json, partition, offset });
+      this.records.push({ json, topic, partition, offset });
       this.moveTo({ topic, partition, offset: offset + 1 });
       if (this.records.length === countMax) return false;
     }

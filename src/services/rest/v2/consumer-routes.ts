@@ -40,6 +40,7 @@ function run(
   call: Call,
   operation: InstanceRequest['operation'],
   body: Buffer = NO_BODY,
+  stream: Pick<InstanceRequest, 'lastEventId' | 'streamId'> = {},
 ): Promise<InstanceResponse> {
   const { caller, checkCredentials, consumers, params, queryText, request } = call;
   const key = instanceKey(caller, params.group!, params.instance!);
@@ -50,6 +51,7 @@ function run(
       query: queryText,
       accept: request.headers.accept ?? '',
       clientAddress: caller.clientAddress,
+      ...stream,
     },
     body,
     request.signal,
@@ -83,10 +85,12 @@ async function read(call: Call): Promise<ApiResponse> {
       'A link or an element of another web page may not move a consumer',
     );
   if (call.accepted !== EVENT_STREAM) return responseFor(call, await run(call, 'read'));
-  const { text } = await run(call, 'firstEvents');
+  const streamId = uniqueId();
+  const lastEventId = call.request.headers['last-event-id']?.toString();
+  const { text } = await run(call, 'firstEvents', NO_BODY, { streamId, lastEventId });
   return eventStream(call.request.signal, text ?? '', async () => {
     await call.checkCredentials();
-    return (await run(call, 'nextEvents')).text ?? '';
+    return (await run(call, 'nextEvents', NO_BODY, { streamId })).text ?? '';
   });
 }
 

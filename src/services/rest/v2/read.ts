@@ -9,7 +9,7 @@ import { ResponseError } from '../../../client/errors';
 import { type ApiResponse, whenEnded } from '../../../http/api';
 import { principalText } from '../../../security/principal';
 import { newClient } from '../client-pool';
-import { EVENT_STREAM, eventStream, KEEP_ALIVE_MS } from '../consumer/events';
+import { EVENT_STREAM, eventStream, eventsOf, KEEP_ALIVE_MS } from '../consumer/events';
 import {
   ISOLATION_LEVELS,
   jsonList,
@@ -26,8 +26,6 @@ import { FORMATS, JSON_TYPE, mediaTypeFor, V2_FORMATS, V2_JSON } from '../format
 import { type Call, type RestRoute, responseOf } from '../routing/route';
 import { describeTopic, findPartition, partitionNotFound } from '../topic-info';
 
-/** With more partitions a cursor is long, so only the last event of each read has one as its id. */
-const PARTITIONS_FOR_ALL_IDS_MAX = 16;
 /** The timeout of a read that is repeated because a partition was unavailable. The caller's own has been used once. */
 const REPEATED_READ_MS = 1_000;
 
@@ -87,7 +85,7 @@ async function read(call: Call): Promise<ApiResponse> {
     }
     const page = await next(positions, waitMs);
     await call.checkCredentials();
-    const events = eventsOf(positions, page);
+    const events = eventsOf(positions, page, cursorOf);
     positions = rotated(page.positions, 1);
     return events;
   };
@@ -213,15 +211,4 @@ function parseCursor(topic: string, cursor: string, unseen: Set<number>): readon
       throw partitionNotFound(topic, `${partition} left to read for this cursor`);
     return { topic, partition: Number(partition), offset: Number(offset) };
   });
-}
-
-function eventsOf(from: readonly PartitionOffset[], { positions, records }: Page): string {
-  const running = new Map(from.map(({ offset, partition }) => [partition, { partition, offset }]));
-  const events = records.map(({ json, offset, partition }, index) => {
-    if (index === records.length - 1) return `id: ${cursorOf(positions)}\ndata: ${json}\n\n`;
-    if (from.length > PARTITIONS_FOR_ALL_IDS_MAX) return `data: ${json}\n\n`;
-    running.set(partition, { partition, offset: offset + 1 });
-    return `id: ${cursorOf(running.values())}\ndata: ${json}\n\n`;
-  });
-  return events.join('');
 }

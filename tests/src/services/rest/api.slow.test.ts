@@ -368,8 +368,15 @@ describe('consumer instances', () => {
     const received = await listen(other.open(`GET ${path}/records`, { accept: 'text/event-stream' }).end());
     await produceValues('live', 7);
     await received('data: {"topic":"live","key":null,"value":7,"partition":0,"offset":0}\n\n');
+    const id = /^id: (.*)$/m.exec(await received('id: '))![1]!;
+    await produceValues('live', 8);
+    await received('"value":8');
+    const headers = { accept: 'text/event-stream', 'last-event-id': id };
+    const resumed = await listen(other.open(`GET ${path}/records`, headers).end());
+    expect(await resumed('"value":8')).not.toContain('"value":7');
+    await received('event: error\ndata: {"error_code":40903');
     await rest.call(`DELETE ${path}`);
-    await received('event: error\ndata: {"error_code":40403');
+    await resumed('event: error\ndata: {"error_code":40403');
   });
 
   test('instances and readers are limited, and an idle instance or a disconnect frees a place', async () => {
@@ -633,7 +640,7 @@ test('a request has the permissions of its principal, who cannot reach the insta
   expect(await rest.call(`DELETE ${path}`)).toBe(204);
 });
 
-test('read_committed skips aborted records and stops at an open transaction', async () => {
+test('reads skip aborted records and stop at an open transaction by default', async () => {
   await createTopic('isolated');
   const cluster = clientFor(brokers[0]!, brokerCaller, { clientId: 'test', timeoutMs: 20_000 });
   // Each session aborts the open transaction of the one before.
@@ -656,7 +663,10 @@ test('read_committed skips aborted records and stops at an open transaction', as
     );
   expect(await values('read_uncommitted')).toEqual(['aborted', 'committed', 'open']);
   expect(await values('read_committed')).toEqual(['committed']);
-  const path = await createInstance('isolated', 'isolated', { 'isolation.level': 'read_committed' });
+  expect(valuesOf((await rest.call('GET /topics/isolated/records?format=json')).records)).toEqual([
+    'committed',
+  ]);
+  const path = await createInstance('isolated', 'isolated');
   expect(valuesOf(await read(path))).toEqual(['committed']);
   await rest.call(`DELETE ${path}`);
 });

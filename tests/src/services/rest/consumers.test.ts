@@ -1,6 +1,7 @@
 // The clients and consumer instances of the HTTP API, below its routes.
 import { ErrorCode } from '../../../../protocol';
 import { type RunningBroker, startBroker } from '../../../../src/broker/broker';
+import { deleteTopics } from '../../../../src/client/admin/topics';
 import type { Cluster } from '../../../../src/client/cluster';
 import { BrokerConnectionError, ResponseError } from '../../../../src/client/errors';
 import { Producer } from '../../../../src/client/produce/producer';
@@ -14,8 +15,10 @@ import { Consumers, instanceKey } from '../../../../src/services/rest/consumer/c
 import { eventStream } from '../../../../src/services/rest/consumer/events';
 import {
   Instance,
+  type InstanceInput,
   type InstanceRequest,
   instanceConfigOf,
+  type Operation,
 } from '../../../../src/services/rest/consumer/instance';
 import {
   defaultRestSettings,
@@ -30,6 +33,7 @@ import { Turns } from '../../../../src/services/rest/pacer';
 import { listPieces } from '../../../../src/services/rest/routing/route';
 import { encodedBytesOf } from '../../../../src/services/rest/routing/writes';
 import { MemoryDisk } from '../../../../storage';
+import { SeededRandom } from '../../../sim/random';
 import { lineLogger } from '../../../support/fixtures';
 import { waitUntil } from '../../../support/wait';
 import { TestRegistry } from '../registry/support/memory-store';
@@ -146,13 +150,128 @@ test('a read moves its consumer exactly if it returns the records, whenever its 
   for (let checksMax = 0; checksMax < 8; checksMax++) {
     await instance.run('seekToBeginning', input);
     let checks = 0;
-    const { length } = await instance.read({ ...input, isCancelled: () => ++checks > checksMax }, 30_000);
+    const { length } = JSON.parse(
+      await instance.readRecords({ ...input, isCancelled: () => ++checks > checksMax }, 30_000),
+    );
     outcomes.add(
-      `${checks > checksMax ? 'left' : 'stayed'} ${length} ${(await instance.read(input, 0)).length}`,
+      `${checks > checksMax ? 'left' : 'stayed'} ${length} ${JSON.parse(await instance.readRecords(input, 0)).length}`,
     );
   }
   expect([...outcomes]).toEqual(['left 0 2', 'stayed 2 0']);
   await instance.consumer.close();
+});
+
+describe('the event stream of an instance', () => {
+  let instance: Instance;
+  afterEach(() => instance.consumer.close());
+
+  async function run(operation: Operation, body?: unknown, more: Partial<InstanceInput> = {}) {
+    const memory = contextOf().memory.open('a');
+    const { text } = await instance.run(operation, {
+      operation,
+      query: '',
+      accept: '',
+      isForwarded: false,
+      body: Buffer.from(JSON.stringify(body) ?? ''),
+      memory,
+      isCancelled: () => false,
+      checkCredentials: async () => {},
+      ...more,
+    });
+    memory.close();
+    return text ?? '';
+  }
+
+  async function create(group: string, topics: readonly string[]): Promise<void> {
+    const resources = { context: contextOf(), turns: new Turns() };
+    instance = new Instance(resources.context, resources, callerOf(), group, {
+      ...CONFIG,
+      isAutoCommit: true,
+    });
+    await run('assign', { partitions: topics.map((topic) => ({ topic, partition: 0 })) });
+  }
+
+  async function events(operation: Operation, more: Partial<InstanceInput> = {}) {
+    const text = await run(operation, undefined, more);
+    return Array.from(text.matchAll(/id: (.*)\ndata: (.*)\n\n/g), ([, id, data]) => ({
+      id: id!,
+      ...(JSON.parse(data!) as { topic: string; offset: number; value: string }),
+    }));
+  }
+  const valuesFrom = async (lastEventId?: string) =>
+    (await events('firstEvents', { lastEventId })).map(({ value }) => value).join();
+
+  test.each([1, 2, 3])('skips and repeats nothing, wherever it breaks: seed %i', async (seed) => {
+    const random = new SeededRandom(seed);
+    const [group, topics] = [`breaks${seed}`, [`left${seed}`, `right${seed}`]];
+    const count = 25;
+    for (const topic of topics) await write(topic, ...Array(count).fill('x'));
+    await create(group, topics);
+    let committed = new Map(topics.map((topic) => [topic, 0]));
+    let [received, lastEventId] = [new Map(committed), undefined as string | undefined];
+    for (let turn = 0; [...received.values()].some((next) => next < count); turn++) {
+      const stream = { streamId: `${turn}`, query: `count=${1 + random.below(5)}` };
+      const sent = await events('firstEvents', { ...stream, lastEventId });
+      if (sent.length > 0 && [...received.values()].every((next) => next + 5 < count))
+        sent.push(...(await events('nextEvents', stream)));
+      for (const { id, offset, topic } of sent.slice(0, random.below(sent.length + 1))) {
+        expect([topic, offset]).toEqual([topic, received.get(topic)]);
+        received.set(topic, offset + 1);
+        lastEventId = id;
+      }
+      const action = random.below(5);
+      if (action === 0) {
+        const offsets = [...received].flatMap(([topic, next]) =>
+          next === 0 ? [] : { topic, partition: 0, offset: next - 1 },
+        );
+        await run('commit', { offsets });
+        committed = new Map(received);
+      } else if (action === 1) {
+        // The client restarts, and knows only what it has committed.
+        [received, lastEventId] = [new Map(committed), undefined];
+      } else if (action === 2) {
+        await instance.consumer.close();
+        await create(group, topics);
+        for (const { offset, topic } of await instance.consumer.committed())
+          expect([topic, offset]).toEqual([topic, committed.get(topic)]);
+      }
+    }
+  });
+
+  test('is not committed without offsets, and leaves its records to an ordinary read', async () => {
+    await create('bare', ['t']);
+    expect(await valuesFrom()).toBe('a,b');
+    await expect(run('commit')).rejects.toMatchObject({ errorCode: 40903 });
+    expect(JSON.parse(await run('read'))).toHaveLength(2);
+    await run('commit');
+    expect(await instance.consumer.committed()).toMatchObject([{ offset: 2 }]);
+  });
+
+  test('is replaced by a later one, which does not wait for its poll', async () => {
+    await create('twice', ['t']);
+    await events('firstEvents', { streamId: 'old' });
+    const waiting = events('nextEvents', { streamId: 'old' });
+    expect([await valuesFrom(), await waiting]).toEqual(['a,b', []]);
+    await expect(events('nextEvents', { streamId: 'old' })).rejects.toMatchObject({ errorCode: 40903 });
+  });
+
+  test('ignores an id from before a seek, beyond the end, or of a deleted topic', async () => {
+    await write('ids', 'a', 'b');
+    await create('ids', ['ids']);
+    const { id } = (await events('firstEvents'))[0]!;
+    expect([await valuesFrom(id), await valuesFrom(`${id}00`)]).toEqual(['b', 'a,b']);
+    await expect(valuesFrom('0:1')).rejects.toMatchObject({ errorCode: 400 });
+    await run('seek', { offsets: [{ topic: 'ids', partition: 0, offset: 0 }] });
+    expect(await valuesFrom(id)).toBe('a,b');
+    const afterSeek = (await events('firstEvents'))[0]!.id;
+    await run('seekToBeginning', { partitions: [] });
+    expect(await valuesFrom(afterSeek)).toBe('a,b');
+    await deleteTopics(instance.consumer.fetcher, ['ids']);
+    await instance.consumer.close();
+    await write('ids', 'c', 'd');
+    await create('ids', ['ids']);
+    expect(await valuesFrom(id)).toBe('c,d');
+  });
 });
 
 describe('the instances of three brokers', () => {

@@ -191,7 +191,7 @@ describe('an instance', () => {
       keyFormat: 'binary',
       offsetReset: 'latest',
       isAutoCommit: true,
-      isolation: 'read_uncommitted',
+      isolation: 'read_committed',
       sizeBytesMin: -1,
       defaultTimeoutMs: 1_000,
       timeoutMsMax: null,
@@ -220,7 +220,7 @@ describe('an instance', () => {
       rest.nowMs += delayMs;
       return respond(...request);
     };
-    await (await assigned()).read(inputOf(), 100);
+    await (await assigned()).readRecords(inputOf(), 100);
     expect(rest.waitsMs).toEqual([0, expected, 0]);
   });
 
@@ -232,11 +232,11 @@ describe('an instance', () => {
         return null;
       };
     });
-    const read = (await assigned()).read(inputOf(), 100);
+    const read = (await assigned()).readRecords(inputOf(), 100);
     await requested;
     for (const [elapsedMs, expected] of [
       [20_099, undefined],
-      [1, []],
+      [1, '[]'],
     ] as const) {
       jest.advanceTimersByTime(elapsedMs);
       expect(await Promise.race([read, nextTurn()])).toEqual(expected);
@@ -256,7 +256,7 @@ describe('an instance', () => {
         rest.nowMs += 10;
         if (rest.fetches.length < 5) void instance.consumer.assign(instance.consumer.assignment);
       };
-      expect([await instance.read(inputOf(), timeoutMs), rest.fetches.length]).toEqual([[], count]);
+      expect([await instance.readRecords(inputOf(), timeoutMs), rest.fetches.length]).toEqual(['[]', count]);
     },
   );
 
@@ -264,9 +264,9 @@ describe('an instance', () => {
     const instance = await assigned();
     rest.results = [[ONE], [ONE]];
     await expect(
-      instance.read(inputOf({ checkCredentials: () => Promise.reject(new Error('revoked')) }), 0),
+      instance.readRecords(inputOf({ checkCredentials: () => Promise.reject(new Error('revoked')) }), 0),
     ).rejects.toThrow('revoked');
-    expect(await instance.read(inputOf(), 0)).toMatchObject([{ offset: 0 }]);
+    expect(JSON.parse(await instance.readRecords(inputOf(), 0))).toMatchObject([{ offset: 0 }]);
   });
 
   test.each([
@@ -274,10 +274,10 @@ describe('an instance', () => {
     [true, 413],
   ])('limits a record to 4 MiB only between brokers: %s', async (isForwarded, expected) => {
     rest.results = [[{ headers: [{ key: 'h', value: Buffer.alloc(3 * 2 ** 20) }] }]];
-    const read = (await assigned()).read(inputOf({ isForwarded, query: 'include=headers' }), 0);
+    const read = (await assigned()).readRecords(inputOf({ isForwarded, query: 'include=headers' }), 0);
     expect(
       await read.then(
-        ({ length }) => length,
+        (text) => JSON.parse(text).length,
         ({ errorCode }) => errorCode,
       ),
     ).toBe(expected);
