@@ -273,7 +273,7 @@ queued.request.bytes Maximum total size of requests in progress. Above it, the b
 quota.window.num Number of samples over which a client's usage is measured for quotas.
 quota.window.size.seconds Length of each sample over which a client's usage is measured for quotas.
 registry.compatibility.level Default compatibility level of subjects. A level that is set through the registry's /config takes precedence.
-registry.compatibility.strict Whether the registry also rejects schema changes that corrupt data, but that Confluent's registry accepts, such as a change of a decimal's scale.
+registry.compatibility.strict Whether the registry also rejects schema changes after which a consumer may reject or lose a value, although Confluent's registry accepts them, such as a lower precision of a decimal.
 registry.contexts.max Maximum number of contexts in the schema registry, besides the default one.
 registry.host Address on which the schema registry listens. Empty means all interfaces. The default is the address of the client listeners.
 registry.mode.mutability Whether clients may change the registry's mode, for instance to IMPORT.

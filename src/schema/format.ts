@@ -48,7 +48,7 @@ export interface Incompatibility {
 
 export interface CompatibilityOptions {
   readonly budget: Budget;
-  /** Also reports changes that Confluent accepts although they corrupt data, such as another decimal scale. */
+  /** Also reports changes after which the reader may reject or lose a value, although Confluent accepts them. */
   readonly isStrict: boolean;
   /** `compatibilityPolicy: LENIENT`. */
   readonly isLenient: boolean;

@@ -3,8 +3,9 @@
 const FINDING = /^\{errorType:['"](\w+)['"], description:['"](.*)['"], additionalInfo:['"](.*)['"]\}$/s;
 const OLD_VERSION = /^\{oldSchemaVersion: (\d+)\}$/;
 const LEVEL = /^\{(?:validateFields: '\w+', )?compatibility: '(\w+)'\}$/;
+const ADVICE = /^\{advice: '(.*)'\}$/;
 /** Between the messages of a rejected registration. */
-const SEPARATOR = /, (?=\{(?:errorType|oldSchemaVersion|oldSchema|validateFields|compatibility):)/;
+const SEPARATOR = /, (?=\{(?:errorType|advice|oldSchemaVersion|oldSchema|validateFields|compatibility):)/;
 
 /** A message in another layout stays as it is. The text of the old schema is left out. */
 export function readableMessages(messages: readonly string[]): string[] {
@@ -12,7 +13,10 @@ export function readableMessages(messages: readonly string[]): string[] {
     const [, rule, description, detail] = FINDING.exec(message) ?? [];
     if (rule !== undefined) return `${rule}: ${description}${detail === '' ? '' : ` (${detail})`}`;
     if (message.startsWith('{oldSchema: ')) return [];
-    return message.replace(OLD_VERSION, 'Compared with version $1').replace(LEVEL, 'Compatibility level: $1');
+    return message
+      .replace(OLD_VERSION, 'Compared with version $1')
+      .replace(ADVICE, '$1')
+      .replace(LEVEL, 'Compatibility level: $1');
   });
 }
 

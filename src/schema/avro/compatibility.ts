@@ -2,7 +2,7 @@
 import { type Budget, checkDepth, DEPTH_MAX } from '../budget';
 import { LimitError } from '../errors';
 import type { CompatibilityOptions, Incompatibility } from '../format';
-import { strictViolation } from './strict-rules';
+import { misreading, strictViolation } from './logical-changes';
 import {
   type AvroType,
   type EnumType,
@@ -17,9 +17,9 @@ import {
   type UnionType,
 } from './types';
 
-/** `path` is relative to the pair of types. A strict finding does not keep a union from choosing its branch. */
+/** `path` is relative to the pair of types. A finding about logical types does not keep a union from choosing its branch. */
 interface Finding extends Incompatibility {
-  readonly isStrict: boolean;
+  readonly isLogical: boolean;
 }
 type Findings = readonly Finding[];
 
@@ -37,7 +37,7 @@ const promotions: Readonly<Record<string, readonly string[]>> = {
   string: ['bytes'],
 };
 
-const resolves = (findings: Findings): boolean => findings.every(({ isStrict }) => isStrict);
+const resolves = (findings: Findings): boolean => findings.every(({ isLogical }) => isLogical);
 const label = (type: AvroType): string =>
   isNamed(type) ? `${type.kind} ${excerpt(type.name.full)}` : type.kind;
 
@@ -84,27 +84,27 @@ class Checker {
         ),
       ];
     if (isNamed(reader)) return this.#remembered(reader, writer as NamedType, depth);
-    if (!('element' in reader && 'element' in writer)) return this.#strict(reader, writer);
+    if (!('element' in reader && 'element' in writer)) return this.#logical(reader, writer);
     const path = reader.kind === 'array' ? '/items' : '/values';
     return this.#add([], path, this.check(reader.element, writer.element, depth + 1));
   }
 
-  #finding(rule: string, path: string, message: string, isStrict = false): Finding {
+  #finding(rule: string, path: string, message: string, isLogical = false): Finding {
     this.budget.spend(10);
-    return { rule, path, message, isStrict };
+    return { rule, path, message, isLogical };
   }
 
   #add(findings: Finding[], path: string, more: Findings): Finding[] {
     for (const finding of more) {
       this.budget.spend(24);
-      if (findings.filter(({ isStrict }) => isStrict === finding.isStrict).length < FINDINGS_MAX)
+      if (findings.filter(({ isLogical }) => isLogical === finding.isLogical).length < FINDINGS_MAX)
         findings.push({ ...finding, path: path + finding.path });
     }
     return findings;
   }
 
-  #strict(reader: AvroType, writer: AvroType): Findings {
-    const violation = this.isStrict ? strictViolation(reader, writer) : null;
+  #logical(reader: AvroType, writer: AvroType): Findings {
+    const violation = misreading(reader, writer) ?? (this.isStrict ? strictViolation(reader, writer) : null);
     return violation === null ? NONE : [this.#finding(violation[0], '', violation[1], true)];
   }
 
@@ -118,12 +118,12 @@ class Checker {
       const findings = this.check(branch, writer, depth + 1);
       if (resolves(findings)) {
         // Readers prefer the branch of the same type to an earlier one that it promotes to.
-        const exact = this.isStrict ? branches[indexes.get(typeName(writer)) ?? -1] : undefined;
+        const exact = branches[indexes.get(typeName(writer)) ?? -1];
         const preferred =
           exact === undefined || exact === branch ? findings : this.check(exact, writer, depth + 1);
         return resolves(preferred) ? preferred : findings;
       }
-      cause ??= findings.find(({ isStrict }) => !isStrict);
+      cause ??= findings.find(({ isLogical }) => !isLogical);
     }
     const problem = `no branch of the reader's union can read the writer's ${label(writer)}`;
     if (cause === undefined) return [this.#finding('MISSING_UNION_BRANCH', '', problem)];
@@ -172,7 +172,7 @@ class Checker {
     } else if (reader.kind === 'fixed' && writer.kind === 'fixed' && reader.size !== writer.size) {
       const message = `the reader's ${label(reader)} has ${reader.size} bytes, but the writer's has ${writer.size}`;
       findings.push(this.#finding('FIXED_SIZE_MISMATCH', '/size', message));
-    } else findings.push(...this.#strict(reader, writer));
+    } else findings.push(...this.#logical(reader, writer));
     return findings;
   }
 

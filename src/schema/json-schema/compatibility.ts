@@ -2,6 +2,7 @@
 import { type Budget, checkDepth, DEPTH_MAX } from '../budget';
 import type { CompatibilityOptions, Incompatibility } from '../format';
 import { isJsonObject } from '../json';
+import { connectMeaningOf, MISREADING_RULES, misreadingOf, type NumberMeaning } from '../number-meanings';
 import { compareArrays, compareObjects } from './compare-contents';
 import { compareEnums, compareNumberShapes, compareStrings } from './compare-scalars';
 import {
@@ -46,6 +47,10 @@ interface Result {
 /** Kafka Connect changed how it describes decimals, so Confluent accepts any two types of its `bytes`. */
 const isConnectBytes = ({ node: { json } }: Shape): boolean =>
   isJsonObject(json) && json.get('connect.type') === 'bytes';
+
+/** Confluent's converter writes the name of a Connect type as the title. */
+const meaningOf = ({ node: { json } }: Shape): NumberMeaning | null =>
+  isJsonObject(json) ? connectMeaningOf(json.get('title'), json.get('connect.parameters')) : null;
 
 class SchemaComparison implements Comparison {
   readonly shapes: Shapes;
@@ -93,7 +98,11 @@ class SchemaComparison implements Comparison {
   }
 
   #comparePair(pair: Pair, writer: Shape, reader: Shape): void {
-    if (this.isStrict && (isCombinator(writer.kind) || isCombinator(reader.kind))) {
+    const [written, read] = [meaningOf(writer), meaningOf(reader)];
+    const misreading = read && written && misreadingOf(read, written);
+    if (misreading) {
+      pair.report(misreading[0]);
+    } else if (this.isStrict && (isCombinator(writer.kind) || isCombinator(reader.kind))) {
       this.#compareCombinatorsStrictly(pair, writer, reader);
     } else if (isCombinator(writer.kind) && isCombinator(reader.kind)) {
       this.#compareCombinators(pair, writer, reader);
@@ -159,7 +168,16 @@ class SchemaComparison implements Comparison {
         : canMatchAll(read.length, written.length, (left, right) =>
             this.#accepts(written[right]!, read[left]!),
           );
-    if (!isMatched) pair.report('COMBINED_TYPE_SUBSCHEMAS_CHANGED');
+    if (isMatched) return;
+    pair.report('COMBINED_TYPE_SUBSCHEMAS_CHANGED');
+    for (const [at, part] of written.slice(0, read.length).entries())
+      this.#includeMisreadings(pair, part, read[at]!);
+  }
+
+  /** An optional column is a `oneOf` with null, whose own finding would hide why Confluent's result differs. */
+  #includeMisreadings(pair: Pair, writer: Shape, reader: Shape): void {
+    for (const { path, rule } of this.compare(writer, reader))
+      if (MISREADING_RULES.has(rule)) pair.report(rule, path);
   }
 
   /** Follows the logic of the combinators, and keeps the findings of the parts that come closest. */

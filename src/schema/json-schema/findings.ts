@@ -53,6 +53,8 @@ const MESSAGES = {
   PRODUCT_TYPE_EXTENDED: "the reader's allOf has more subschemas than the writer's",
   SUM_TYPE_NARROWED: 'the reader has fewer alternatives than the writer',
   NOT_TYPE_EXTENDED: "the reader's not excludes more than the writer's",
+  DECIMAL_SCALE_CHANGED: "the scale of the reader's decimal differs from the writer's",
+  LOGICAL_TYPE_CHANGED: "the reader's title names another unit than the writer's",
 
   // Only strict checks report the rest.
   FORMAT_ADDED: 'the reader has a format and the writer has none',

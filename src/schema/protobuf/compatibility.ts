@@ -12,7 +12,14 @@ import {
   type Scope,
   scopesOf,
 } from './model';
-import { type Report, strictEnumChanges, strictFieldChanges, strictReservations } from './strict-rules';
+import {
+  checkNarrowing,
+  isNumber,
+  type Report,
+  strictEnumChanges,
+  strictFieldChanges,
+  strictReservations,
+} from './strict-rules';
 
 /** Two versions of a file, or of a message that the files import. */
 interface Comparison {
@@ -188,13 +195,14 @@ class Checker {
           `the writer lacks the required field ${field.name}`,
         );
     }
-    if (this.options.isStrict) {
-      strictReservations(reader, writer, path, this.options, this.#report);
-      // Confluent does not compare groups, or fields that have moved into, out of or between oneofs.
-      for (const field of reader.fields) {
-        const old = allWritten.get(field.number);
-        if (old !== undefined && !compared.has(field)) this.#fields(field, old, `${path}/${field.number}`);
-      }
+    const { isStrict } = this.options;
+    if (isStrict) strictReservations(reader, writer, path, this.options, this.#report);
+    // Confluent does not compare groups, or fields that have moved into, out of or between oneofs.
+    for (const field of reader.fields) {
+      const old = allWritten.get(field.number);
+      if (old === undefined || compared.has(field)) continue;
+      const isOtherNumber = isNumber(field) && isNumber(old) && field.typeName !== old.typeName;
+      if (isStrict || isOtherNumber) this.#fields(field, old, `${path}/${field.number}`);
     }
     this.#scopes(reader, writer, path);
   }
@@ -234,6 +242,7 @@ class Checker {
       );
       return;
     }
+    checkNarrowing(reader, writer, path, this.options, this.#report);
     if (this.options.isStrict) strictFieldChanges(reader, writer, path, this.options, this.#report);
   }
 

@@ -60,6 +60,34 @@ function rangeOf({ type, typeName }: Field): readonly [bigint, bigint] | null {
   return typeName === 'bool' ? [0n, 1n] : (SCALARS.get(typeName)?.range ?? null);
 }
 
+function losesNumbers(reader: Field, writer: Field): boolean {
+  const [read, written] = [rangeOf(reader), rangeOf(writer)];
+  return read !== null && written !== null && (read[0] > written[0] || read[1] < written[1]);
+}
+
+export const isNumber = ({ type, typeName }: Field): boolean =>
+  type === null && (SCALARS.get(typeName)?.family ?? 'bytes') !== 'bytes';
+
+/**
+ * For fields whose types Confluent finds compatible. A number that does not fit is cut off without an error, so that
+ * is reported in every check.
+ */
+export function checkNarrowing(
+  reader: Field,
+  writer: Field,
+  path: string,
+  { isStrict }: CompatibilityOptions,
+  report: Report,
+): void {
+  const losesBytes = reader.typeName === 'string' && writer.typeName === 'bytes';
+  if ((isStrict || isNumber(writer)) && (losesBytes || losesNumbers(reader, writer)))
+    report(
+      'FIELD_TYPE_NARROWED',
+      path,
+      `${reader.name} is read as ${reader.typeName}, which cannot hold every ${writer.typeName}`,
+    );
+}
+
 /** For fields whose types Confluent finds compatible. */
 export function strictFieldChanges(
   reader: Field,
@@ -69,14 +97,6 @@ export function strictFieldChanges(
   report: Report,
 ): void {
   budget.spend(10);
-  const [read, written] = [rangeOf(reader), rangeOf(writer)];
-  const losesNumbers = read !== null && written !== null && (read[0] > written[0] || read[1] < written[1]);
-  if (losesNumbers || (reader.typeName === 'string' && writer.typeName === 'bytes'))
-    report(
-      'FIELD_TYPE_NARROWED',
-      path,
-      `${reader.name} is read as ${reader.typeName}, which cannot hold every ${writer.typeName}`,
-    );
   if (isRepeated(writer) && !isRepeated(reader))
     report('FIELD_NO_LONGER_REPEATED', path, `${reader.name} is written as repeated, but read as one value`);
   if (reader.label === 'required' && writer.label !== 'required')

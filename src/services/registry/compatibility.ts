@@ -1,5 +1,6 @@
 /** Checks a schema against earlier versions, as a subject's config demands. */
 import type { Incompatibility } from '../../schema/format';
+import { MISREADING_RULES } from '../../schema/number-meanings';
 import type { Candidate } from './matching';
 import type { RegistrySettings } from './settings';
 import { resolveSource } from './sources';
@@ -70,12 +71,18 @@ async function compare(
     check,
   });
   if (conflict === null) return [];
+  const misreads = [...conflict.forward, ...conflict.backward].some(({ rule }) => MISREADING_RULES.has(rule));
   return [
     ...conflict.forward.map((each) => describe(each, 'the old schema is the reader')),
     ...conflict.backward.map((each) => describe(each, 'the new schema is the reader')),
+    ...(misreads ? [adviceFor(versions[0]!.subject, level)] : []),
     ...quote(versions[conflict.index]!),
   ];
 }
+
+/** Other registries accept such a change, so the rejection may come as a surprise. */
+const adviceFor = (subject: string, level: string): string =>
+  `{advice: 'Consumers would misread numbers. To accept this one change, send PUT /config/${encodeURIComponent(subject)} with {"compatibility":"NONE"}, register the schema or restart the connector, and then set the level back to ${level}.'}`;
 
 const describe = ({ rule, path, message }: Incompatibility, direction: string | null): string =>
   `{errorType:'${rule}', description:'${message}', additionalInfo:'at ${path}${direction ? `; ${direction}` : ''}'}`;

@@ -3,6 +3,7 @@
  * payloads: what is accepted, the printed text, compatibility, and JSON in both directions. Needs a JDK 17 or newer and
  * Maven. `--count` cases are generated, from `--seed` on; `--seed N --count 1` repeats one.
  */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,6 +14,7 @@ import { BACKGROUND_STEPS, Budget, payloadBudget } from '../../../src/schema/bud
 import { LimitError, SchemaError } from '../../../src/schema/errors';
 import type { ParsedSchema } from '../../../src/schema/format';
 import { parseJson, printJson } from '../../../src/schema/json';
+import { MISREADING_RULES } from '../../../src/schema/number-meanings';
 import { SeededRandom } from '../../sim/random';
 import { corrupted, generatePayload, SchemaGenerator, textOf } from '../../src/schema/avro/generate';
 import { readOptions } from '../../support/options';
@@ -118,7 +120,9 @@ function compareFindings(
   java: readonly string[] | null,
   compare: Compare,
 ): void {
-  const ours = reader.checkCanRead(writer, { budget: budget(), isStrict: false, isLenient: false });
+  const ours = reader
+    .checkCanRead(writer, { budget: budget(), isStrict: false, isLenient: false })
+    .filter(({ rule }) => !MISREADING_RULES.has(rule));
   // Java also throws for an ambiguous alias between union branches whose names differ. Those are never paired here.
   const hasUnion = (): boolean => /(?:^|"(?:type|items|values)":)\[/.test(reader.print('resolved', budget()));
   if (java === null && ours.length === 0 && hasUnion()) return;

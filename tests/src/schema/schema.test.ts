@@ -143,15 +143,8 @@ describe('Avro', () => {
   });
 
   test.each([
-    [decimal(9, 4), decimal(9, 2), 'DECIMAL_SCALE_CHANGED /'],
     [decimal(8, 2), decimal(9, 2), 'DECIMAL_PRECISION_NARROWED /'],
     [decimal(10, 2), decimal(9, 2), ''],
-    ['"string"', decimal(9, 2), 'LOGICAL_TYPE_CHANGED /'],
-    [
-      `["double",${logical('long', 'timestamp-micros')}]`,
-      logical('long', 'timestamp-millis'),
-      'LOGICAL_TYPE_CHANGED /',
-    ],
     [
       '{"type":"long","connect.name":"Micros"}',
       '{"type":"long","connect.name":"Millis"}',
@@ -160,6 +153,19 @@ describe('Avro', () => {
     [logical('long', 'timestamp-millis'), '"long"', ''],
   ])('only the strict rules judge %s reading %s: %s', (reader, writer, expected) => {
     expect([rules(reader, writer), rules(reader, writer, true)]).toEqual(['', expected]);
+  });
+
+  test.each([
+    [decimal(9, 4), decimal(9, 2), 'DECIMAL_SCALE_CHANGED /'],
+    ['"string"', decimal(9, 2), 'LOGICAL_TYPE_CHANGED /'],
+    [decimal(9, 0), '"bytes"', 'LOGICAL_TYPE_CHANGED /'],
+    [
+      `["double",${logical('long', 'timestamp-micros')}]`,
+      logical('long', 'timestamp-millis'),
+      'LOGICAL_TYPE_CHANGED /',
+    ],
+  ])('every check rejects %s reading %s: %s', (reader, writer, expected) => {
+    expect([rules(reader, writer), rules(reader, writer, true)]).toEqual([expected, expected]);
   });
 
   const codecOf = (text: string) => parse(text).codec([], budget());

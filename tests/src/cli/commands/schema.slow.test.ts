@@ -69,7 +69,9 @@ test('the declarations can be read for completion and usage errors', () => {
 test('a subject is added to, checked, compared, listed and deleted', async () => {
   save('1.avsc', order(2));
   save('2.json', order(2, note));
-  save('bad.avsc', order(4, { name: 'count', type: 'int' }));
+  save('bad.avsc', order(2, { name: 'count', type: 'int' }));
+  save('narrow.avsc', JSON.parse(JSON.stringify(order(2, note)).replace(/(?<="precision":)\d+/, '3')));
+  save('scaled.avsc', order(4, note));
   expect(await run('schema add a/b @2.json')).toContain('Cannot tell the schema type of 2.json');
   expect(await run('schema add a/b @1.avsc')).toBe('a/b: version 1, id 1\n');
   expect(await run('schema check a/b @2.json')).toBe('a/b: compatible\n');
@@ -87,8 +89,10 @@ test('a subject is added to, checked, compared, listed and deleted', async () =>
     'Backward: compatible',
     'Forward: compatible',
   ]);
-  expect(await run('schema diff a/b @bad.avsc')).toMatch(
-    /Backward: not compatible.*strict rules\n {2}DECIMAL_SCALE_CHANGED/s,
+  expect(await run('schema diff a/b @bad.avsc')).toContain('Backward: not compatible');
+  expect(await run('schema diff a/b @narrow.avsc')).toMatch(/strict rules\n {2}DECIMAL_PRECISION_NARROWED/);
+  expect(await run('schema add a/b @scaled.avsc')).toMatch(
+    /DECIMAL_SCALE_CHANGED.*\n(! )? {2}Consumers would misread numbers.* PUT \/config\/a%2Fb /,
   );
   expect(await run('schema get a/b 1')).toBe(`${JSON.stringify(order(2))}\n`);
   const { guid } = JSON.parse(await run('schema get a/b --json'));

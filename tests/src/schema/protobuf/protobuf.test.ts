@@ -277,7 +277,10 @@ describe('compatibility', () => {
     ['optional E a = 1;', 'oneof o { E a = 1; E b = 2; }', '', ''],
     ['optional E a = 1;', 'oneof o { string a = 1; }', '', 'FIELD_SCALAR_KIND_CHANGED #/M/1'],
     ['reserved 1 to 3;', 'optional E a = 2;', '', 'RESERVED_NUMBER_REUSED #/M/2'],
-    ['optional int64 a = 1;', 'optional int32 a = 1;', '', 'FIELD_TYPE_NARROWED #/M/1'],
+    ['optional int64 a = 1;', 'optional int32 a = 1;', 'FIELD_TYPE_NARROWED #/M/1', null],
+    ['optional int32 a = 1;', 'oneof o { sint32 a = 1; }', 'FIELD_SCALAR_KIND_CHANGED #/M/1', null],
+    ['optional E a = 1;', 'optional uint32 a = 1;', '', 'FIELD_TYPE_NARROWED #/M/1'],
+    ['optional bytes a = 1;', 'optional string a = 1;', '', 'FIELD_TYPE_NARROWED #/M/1'],
     ['repeated string a = 1;', 'optional string a = 1;', '', 'FIELD_NO_LONGER_REPEATED #/M/1'],
     ['enum F { X = 1; }', 'enum F { X = 2; }', '', 'ENUM_NUMBER_CHANGED #/M/F/X'],
     [

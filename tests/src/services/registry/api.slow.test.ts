@@ -453,12 +453,14 @@ describe("Confluent's API", () => {
   });
 
   test('the settings choose the default level, strictness and whether modes change', async () => {
-    const time = (unit: string) => ({ schema: `{"type":"long","logicalType":"timestamp-${unit}"}` });
+    const decimal = (digits: number) => ({
+      schema: `{"type":"bytes","logicalType":"decimal","precision":${digits}}`,
+    });
     const settings = { compatibilityLevel: 'FULL', isStrict: true, isModeMutable: false } as const;
     const steps: Step[] = [
       ['GET /config', { compatibilityLevel: 'FULL' }],
-      ['POST /subjects/a/versions', time('millis'), has({ id: 1 })],
-      ['POST /subjects/a/versions', time('micros'), 'error 40901'],
+      ['POST /subjects/a/versions', decimal(9), has({ id: 1 })],
+      ['POST /subjects/a/versions', decimal(10), 'error 40901'],
       ['PUT /mode', { mode: 'IMPORT' }, 'error 42205'],
     ];
     await play(steps, () => new TestRegistry([], settings));
