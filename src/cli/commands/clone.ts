@@ -9,6 +9,7 @@ import { tell } from './output';
 import { offsetsWithin, parsePoint } from './points';
 import { namesRegistry, type RegistryArguments, withRegistry, withRegistryOptions } from './registry-options';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
+import { patternsOf } from './topic-patterns';
 
 interface CloneArguments extends SessionArguments, RegistryArguments {
   readonly topic: readonly string[];
@@ -17,12 +18,6 @@ interface CloneArguments extends SessionArguments, RegistryArguments {
   readonly until: string | undefined;
   readonly groups: string;
 }
-
-export const patternsOf = (text: string): readonly string[] =>
-  text
-    .split(',')
-    .map((pattern) => pattern.trim())
-    .filter((pattern) => pattern !== '');
 
 export const cloneCommand = (command: Argv): Argv =>
   withRegistryOptions(withSessionOptions(command))

@@ -24,10 +24,10 @@ import { isStartSettled } from '../../migration/mirror/admin/start-outcome';
 import { type Verification, verifyPartition } from '../../migration/mirror/admin/verify';
 import { counted } from '../../text/counted';
 import { printable } from '../../text/printable';
-import { patternsOf } from './clone';
 import { connectToSource, type SourceArguments, sourceProblem, sourceSettings } from './mirror-source';
 import { ArgumentError, tell } from './output';
 import type { Session } from './session';
+import { patternsOf } from './topic-patterns';
 
 const POLL_MS = 100;
 /** Longer than a broker tries to reach the source. */

@@ -35,6 +35,7 @@ import {
   type SessionArguments,
   withSessionOptions,
 } from './session';
+import { selectTopics } from './topic-patterns';
 
 type Named = SessionArguments & { readonly name: readonly string[] };
 
@@ -102,7 +103,14 @@ export function topicCommand(command: Argv): Argv {
       'alter <name...>',
       'Change topic settings or the replication factor',
       (own) =>
-        withChanges(names(own))
+        withChanges(
+          own.positional('name', {
+            type: 'string',
+            array: true,
+            demandOption: true,
+            describe: 'Topics; * stands for any text, and matches no internal topic',
+          }),
+        )
           .option('replicas', {
             alias: ['r', 'replication-factor'],
             type: 'number',
@@ -309,12 +317,12 @@ async function alter(
       throw new ArgumentError(
         '--dry-run checks only settings; a change of --replication-factor deletes no records',
       );
-    await eachTopic(session, argv.name, 'would be altered', (name) =>
+    await eachTopic(session, await selectTopics(session, argv.name), 'would be altered', (name) =>
       alterConfigs(session.cluster, { type: ResourceType.topic, name }, changes, true),
     );
     return tellDryRun();
   }
-  await eachTopic(session, argv.name, 'altered', async (name) => {
+  await eachTopic(session, await selectTopics(session, argv.name), 'altered', async (name) => {
     if (changes.length > 0) await alterTopic(session.cluster, name, changes);
     if (replicas !== undefined) await setReplicationFactor(session, name, replicas);
   });

@@ -80,11 +80,23 @@ test('verify compares all partitions, or those of the named topics', async () =>
 test.each([
   ['t -r 5', '5 replicas need 5 brokers that are not drained, and there are 4'],
   ['t -r 0', '--replication-factor 0: expected a whole number from 1'],
+  ['t missing-* -r 2', 'No topic that you may describe matches missing-*'],
   ['missing -r 2', 'UNKNOWN_TOPIC_OR_PARTITION'],
 ])('topic alter %s fails: %s', async (line, message) => {
   const output = await topic(`alter ${line}`);
   expect(output).toContain(message);
   expect(output).toContain('exit 1');
+});
+
+test('topic alter changes the topics that patterns match, each once', async () => {
+  await topic('create connect-a connect-b unmatched -r 1');
+  const results = JSON.parse(await topic('alter connect-*,*-b connect-a -r 3 --json'));
+  expect(results.map(({ topic: name }: { topic: string }) => name)).toEqual(['connect-a', 'connect-b']);
+  const described: { partitions: { replicas: number[] }[] }[] = JSON.parse(
+    await topic('describe connect-a connect-b unmatched --json'),
+  );
+  expect(described.map(({ partitions }) => partitions[0]!.replicas.length)).toEqual([3, 3, 1]);
+  await topic('delete connect-a connect-b unmatched');
 });
 
 test('status names a broker that accepts connections and never responds', async () => {
