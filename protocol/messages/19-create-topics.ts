@@ -33,6 +33,7 @@ export const CreateTopicsRequest = message({
         replicationFactor: int16,
         assignments: array(struct({ partitionIndex: int32, brokerIds: array(int32) })),
         configs: array(struct({ name: string, value: nullable(string) })),
+        wantedFactor: tagged(1000, since(5, int16)), // Pyralog's own: the topic grows to it as brokers join
       }),
     ),
     timeoutMs: withDefault(int32, 60000),

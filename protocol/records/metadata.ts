@@ -106,6 +106,7 @@ export const PartitionRecord = message({
     permitHolder: tagged(1003, withDefault(int32, -1)), // the one of two replicas that may go on alone
     permitTerm: tagged(1004, withDefault(int32, -1)),
     restarted: tagged(1005, since(0, bool)), // by an unclean election: logs up to leaderEpoch are of another group
+    wantedFactor: tagged(1006, since(0, int16)), // the controller adds replicas up to this number; 0: none is stored
   },
 });
 export type PartitionRecord = ValueOf<typeof PartitionRecord>;

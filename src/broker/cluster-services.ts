@@ -319,7 +319,7 @@ export class ClusterServices {
 
   /**
    * Resolves when all founding brokers are registered, shortly after the cluster is formed. A topic created
-   * earlier would permanently get fewer replicas than requested.
+   * earlier would begin with fewer replicas than requested.
    */
   async whenFounded(): Promise<void> {
     if (this.#isFounded) return;

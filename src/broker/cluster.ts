@@ -55,8 +55,6 @@ const INITIAL_ID = 'initial.cluster.id';
 
 /** Interval of the log lines while waiting for other brokers. */
 const WAIT_NOTICE_MS = 3_000;
-/** A single node may name itself by an address that only others can reach, and must start all the same. */
-const BOOTSTRAP_SERVER_WITHIN_MS = 10_000;
 /** The delay is counted in steps, so that a stall of this process does not consume it. */
 const DELAY_STEP_MS = 50;
 const moveWaitMs = { poll: 20, max: 1_000 } as const;
@@ -69,8 +67,8 @@ export class BrokerCluster {
   readonly #listeners: Listener[] = [];
   #forming: Forming | null = null;
   #waitNotice: Timer | null = null;
-  /** See `BOOTSTRAP_SERVER_WITHIN_MS`. */
-  #bootstrapTimer: Timer | null = null;
+  /** The only bootstrap server, until it has shown whether it is this node. */
+  #silentServer: string | null = null;
   #delay: Timer | null = null;
   /** Port at which other brokers reach this one. */
   #port = 0;
@@ -186,9 +184,7 @@ export class BrokerCluster {
       const { clusterId } = joined;
       logger.warn(`cluster.id=${configured} is ignored: the data directory belongs to cluster ${clusterId}`);
     }
-    // A default is no sign that other nodes exist.
-    const key = 'offsets.topic.replication.factor';
-    const offsetsReplicas = config.shippedKeys.has(key) ? 1 : config.int(key);
+    const offsetsReplicas = config.int('offsets.topic.replication.factor');
     const delayMs =
       joined === null ? foundingDelayMs(cluster, config.listeners.length > 0, offsetsReplicas) : 0;
     if (delayMs > 0) this.#delayFounding(delayMs);
@@ -200,7 +196,7 @@ export class BrokerCluster {
       this.#forming = new Forming({
         isDelayed: delayMs > 0,
         peers: this.links,
-        isVoter: cluster.isVoter && (initialVoterIds?.includes(config.nodeId) ?? !cluster.mayBeNewcomer),
+        isVoter: cluster.isVoter && (initialVoterIds?.includes(config.nodeId) ?? !cluster.mustReachItself),
         expected:
           founderIds.length > 0
             ? { nodeIds: founderIds, count: founderIds.length }
@@ -233,7 +229,7 @@ export class BrokerCluster {
       this.#port = ofBrokers?.port ?? 0;
       this.#announced = listeners.filter((listener) => listener === ofBrokers || listener.isForPeers);
       for (const { nodeId, host: name, port } of cluster.voters) this.links.setAddress(nodeId, name, port);
-      if (cluster.mayBeNewcomer && initialVoterIds === undefined && joined === null)
+      if (cluster.mustReachItself && initialVoterIds === undefined && joined === null)
         this.#requestIdentityAt(cluster.bootstrapServers[0]!);
       else for (const { host: name, port } of cluster.bootstrapServers) this.links.seek(name, port);
       if (joined !== null) resolve(joined);
@@ -269,23 +265,15 @@ export class BrokerCluster {
 
   /** Only the node at the one bootstrap server founds the cluster: two clusters could have the same id. */
   #requestIdentityAt({ host: name, port }: BrokerAddress): void {
-    const { host, logger } = this.#options;
-    this.#bootstrapTimer = host.monotonic.after(BOOTSTRAP_SERVER_WITHIN_MS, () => {
-      if (this.#forming!.clusterId !== null) return;
-      logger.warn(
-        `No node has responded at ${name}:${port} (controller.quorum.bootstrap.servers) for ${BOOTSTRAP_SERVER_WITHIN_MS} ms: this node assumes that the address is its own, and founds a cluster. To join another node's cluster, start this node with an empty data directory while the other is running.`,
-      );
-      this.#forming!.vote();
-    });
+    this.#silentServer = `${name}:${port}`;
     this.links.seek(name, port, (nodeId) => {
-      this.#bootstrapTimer?.cancel();
+      this.#silentServer = null;
       if (nodeId === this.links.self.nodeId) this.#forming!.vote();
     });
   }
 
   close(): void {
     this.#delay?.cancel();
-    this.#bootstrapTimer?.cancel();
     this.#waitNotice?.cancel();
     this.links.close();
   }
@@ -321,6 +309,12 @@ export class BrokerCluster {
       if (cluster.isVoter && cluster.initialVoterIds?.includes(config.nodeId) === false) {
         logger.info(
           'Waiting for a cluster: this node is not an initial controller. A node that is formatted with --standalone or --initial-controllers founds one',
+        );
+        return this.#wait();
+      }
+      if (this.#silentServer !== null) {
+        logger.warn(
+          `Waiting for the node at ${this.#silentServer} (controller.quorum.bootstrap.servers). If that address is this node's own, set initial.controllers=standalone`,
         );
         return this.#wait();
       }

@@ -92,7 +92,7 @@ export class ControllerSettings {
   #warnOfOtherCounts(settings: Readonly<Record<string, string | undefined>>): void {
     const { config, logger } = this.#options;
     for (const key of TOPIC_COUNTS) {
-      const own = config.shippedKeys.has(key) ? undefined : config.settings.get(key);
+      const own = config.settings.get(key);
       const other = Number(settings[key] ?? config.defaultValue(key));
       if (own === undefined || Number(own) === other || this.#warnedKeys.has(key)) continue;
       this.#warnedKeys.add(key);

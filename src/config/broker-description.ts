@@ -48,16 +48,24 @@ const hiddenKeys: ReadonlySet<string> = new Set([
  * All settings of this broker with their effective values, by name. Unknown keys are included if they are
  * set.
  */
-export function describeBroker(config: BrokerConfig, withDocumentation: boolean): readonly ConfigEntry[] {
+export function describeBroker(
+  config: BrokerConfig,
+  withDocumentation: boolean,
+  brokerCount = 1,
+): readonly ConfigEntry[] {
   const { dynamic, settings } = config;
   const names = new Set([...settings.keys(), ...dynamic.cluster.keys(), ...dynamic.broker.keys()]);
   const hasRemovedKeys = isBeforeKafka4(config.value('as.version'));
   for (const name of brokerKeys.keys())
     if (!hiddenKeys.has(name) && (hasRemovedKeys || !removedKeys.has(name))) names.add(name);
   const texts = withDocumentation ? documentation() : null;
-  return [...names]
-    .sort()
-    .map((name) => entryOf(name, config.value(name), brokerSynonyms(name, config), texts));
+  return [...names].sort().map((name) => {
+    if (name !== 'default.replication.factor' || config.isSet(name))
+      return entryOf(name, config.value(name), brokerSynonyms(name, config), texts);
+    // Some clients, such as Debezium, request this value for their topics, so it must fit the cluster.
+    const value = String(Math.min(config.defaultReplicationFactor, Math.max(brokerCount, 1)));
+    return entryOf(name, value, [{ name, value, source: ConfigSource.default }], texts);
+  });
 }
 
 /** The cluster-wide dynamic settings of brokers, from the metadata log. */

@@ -77,7 +77,7 @@ controller.quota.window.size.seconds Length of each sample over which the rate o
 controller.socket.timeout.ms How long a request to the controller may take.
 cordoned.log.dirs Log directories that get no new replicas.
 create.topic.policy.class.name Class that may veto new topics.
-default.replication.factor Default replication factor of a topic.
+default.replication.factor Default replication factor of a topic. If it is not set, a topic in a smaller cluster starts with one replica on each broker, and gains replicas as brokers join.
 delegation.token.expiry.check.interval.ms Interval between checks for expired delegation tokens.
 delegation.token.expiry.time.ms Validity of a delegation token that is not renewed.
 delegation.token.max.lifetime.ms Age beyond which a delegation token cannot be renewed.
@@ -258,7 +258,7 @@ offsets.retention.check.interval.ms Interval between checks for expired offsets.
 offsets.retention.minutes How long offsets of a group without members are kept.
 offsets.topic.compression.codec Codec of the records of committed offsets.
 offsets.topic.num.partitions Partitions of the offsets topic when it is created.
-offsets.topic.replication.factor Replication factor of the offsets topic. If the cluster has fewer brokers, it is lowered to their number.
+offsets.topic.replication.factor Replication factor of the offsets topic. If the cluster has fewer brokers, the topic gains replicas as they join.
 offsets.topic.segment.bytes Segment size of the offsets topic.
 org.apache.kafka.sasl.oauthbearer.allowed.urls The JWKS URLs that may be used. If the list is empty, every URL is allowed, except an http: URL of another host.
 principal.builder.class Class that tells who a connection belongs to.
@@ -321,7 +321,7 @@ replica.lag.time.max.ms How long a follower may lag behind its leader before it 
 replica.selector.class Set it to Kafka's RackAwareReplicaSelector to let consumers read from a replica in their rack. Other classes are ignored with a warning.
 replica.socket.receive.buffer.bytes Receive buffer of connections between brokers.
 replica.socket.timeout.ms How long a request between brokers may take.
-replication.factor.clamp Whether a replication factor above the number of brokers is reduced instead of rejected.
+replication.factor.clamp Whether a replication factor above the number of brokers is reduced instead of rejected. The topic gains the other replicas as brokers join.
 replication.quota.window.num Number of samples kept for the rate of replication.
 replication.quota.window.size.seconds Length of a sample of the rate of replication.
 request.timeout.ms Timeout of a write to the transaction log, and of a transaction marker.
@@ -395,7 +395,7 @@ share.coordinator.state.topic.compression.codec Codec of the records of share st
 share.coordinator.state.topic.min.isr min.insync.replicas of the share state topic.
 share.coordinator.state.topic.num.partitions Partitions of the share state topic when it is created.
 share.coordinator.state.topic.prune.interval.ms Interval between removals of old share state.
-share.coordinator.state.topic.replication.factor Replication factor of the share state topic. If the cluster has fewer brokers, it is lowered to their number.
+share.coordinator.state.topic.replication.factor Replication factor of the share state topic. If the cluster has fewer brokers, the topic gains replicas as they join.
 share.coordinator.state.topic.segment.bytes Segment size of the share state topic.
 share.coordinator.threads Threads of the share coordinator.
 share.coordinator.write.timeout.ms How long a write of share state may take.
@@ -443,7 +443,7 @@ transaction.remove.expired.transaction.cleanup.interval.ms Interval between chec
 transaction.state.log.load.buffer.size Bytes of transaction state that are read at a time when a coordinator starts.
 transaction.state.log.min.isr min.insync.replicas of the transaction state topic.
 transaction.state.log.num.partitions Partitions of the transaction state topic when it is created.
-transaction.state.log.replication.factor Replication factor of the transaction state topic. If the cluster has fewer brokers, it is lowered to their number.
+transaction.state.log.replication.factor Replication factor of the transaction state topic. If the cluster has fewer brokers, the topic gains replicas as they join.
 transaction.state.log.segment.bytes Segment size of the transaction state topic.
 transaction.two.phase.commit.enable Whether producers may take part in two-phase commits.
 transactional.id.expiration.min.ms When memory is short, a transactional id that has been unused for this long may expire early.

@@ -1,5 +1,6 @@
 /**
  * All broker keys of Kafka 4: name, type, default, valid values, update mode, from Kafka's own tables.
+ * The default of default.replication.factor is 1 there.
  * Keys that Pyralog does not use are accepted, stored and reported. Unknown keys are logged as a warning.
  */
 import type { BrokerKeyRow } from './keys';
@@ -55,7 +56,7 @@ export const brokerKeyRows = [
   ['controller.socket.timeout.ms', 'INT', '30000', any, 'read-only'],
   ['cordoned.log.dirs', 'LIST', '', any, 'per-broker'],
   ['create.topic.policy.class.name', 'CLASS', null, any, 'read-only'],
-  ['default.replication.factor', 'INT', '1', any, 'read-only'],
+  ['default.replication.factor', 'INT', '3', any, 'read-only'],
   ['delegation.token.expiry.check.interval.ms', 'LONG', '3600000', atLeast(1), 'read-only'],
   ['delegation.token.expiry.time.ms', 'LONG', '86400000', atLeast(1), 'read-only'],
   ['delegation.token.max.lifetime.ms', 'LONG', '604800000', atLeast(1), 'read-only'],

@@ -47,6 +47,8 @@ export interface ClusterConfig {
    * are ambiguous.
    */
   readonly mayBeNewcomer: boolean;
+  /** The same, but strictly: it founds a cluster only after it has reached itself at that address. */
+  readonly mustReachItself: boolean;
   /** The listener for other brokers; null if they use the listeners of clients. */
   readonly peerListener: ListenerConfig | null;
   /** The other controller listeners, at which this node only accepts connections. */
@@ -120,10 +122,9 @@ export function foundingDelayMs(cluster: ClusterConfig, isBroker: boolean, offse
   if (!isVoter) return 0;
   if (!isBroker) return 1_000;
   if ((voters.length || bootstrapServers.length) > 1) return initialVoterIds?.length === 1 ? 1_000 : 0;
-  // Single-node containers and Kafka's sample file show both signs of a single broker.
-  const isLocalQuorum = voters.length === 1 || bootstrapServers[0]!.host === 'localhost';
-  if (isLocalQuorum && offsetsReplicas === 1) return 0;
-  return isLocalQuorum || offsetsReplicas === 1 ? 300 : 1_000;
+  // A node on another machine cannot belong to a quorum on loopback.
+  if (isLoopback((voters[0] ?? bootstrapServers[0]!).host)) return offsetsReplicas === 1 ? 0 : 300;
+  return voters.length === 1 || offsetsReplicas === 1 ? 300 : 1_000;
 }
 
 export interface ParsedCluster {
@@ -245,8 +246,8 @@ export function parseCluster(
     [...listeners, ...controllerListeners].some((one) => one.port === port) &&
     (ownHosts.includes(host) ||
       ['listeners', 'advertised.listeners'].some((key) => value(key)?.includes(`://${host}:`)));
-  const mayBeNewcomer =
-    isVoter && voters.length === 0 && bootstrapServers.length === 1 && !isOwn(bootstrapServers[0]!);
+  const hasOneServer = isVoter && voters.length === 0 && bootstrapServers.length === 1;
+  const mayBeNewcomer = hasOneServer && !isOwn(bootstrapServers[0]!);
   return {
     cluster: {
       voters,
@@ -254,6 +255,7 @@ export function parseCluster(
       initialVoterIds: initial?.ids,
       isVoter,
       mayBeNewcomer,
+      mustReachItself: hasOneServer && !isListenerAt(bootstrapServers[0]!, parsed),
       peerListener,
       extraPeerListeners: controllerListeners.filter((listener) => listener !== peerListener),
       fallbackPeerListener: fallback,
@@ -267,6 +269,21 @@ export function parseCluster(
     },
     problems,
   };
+}
+
+/** A host name alone is no proof: nodes on one machine share it, and containers also share their port numbers. */
+function isListenerAt({ host, port }: BrokerAddress, parsed: Omit<ParsedListeners, 'problems'>): boolean {
+  const isLocal = ownHosts.includes(host);
+  const isBound = (one: ListenerConfig): boolean =>
+    one.host === host || (isLocal && (one.host === '' || ownHosts.includes(one.host)));
+  return (
+    [...parsed.listeners, ...parsed.controllerListeners].some((one) => one.port === port && isBound(one)) ||
+    // Kafka's sample files advertise localhost on every node.
+    (!isLocal &&
+      [...(parsed.advertised ?? []), ...parsed.advertisedControllers].some(
+        (one) => one.host === host && one.port === port,
+      ))
+  );
 }
 
 /**

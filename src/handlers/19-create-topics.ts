@@ -58,6 +58,7 @@ function creatable({
   name,
   numPartitions,
   replicationFactor,
+  wantedFactor,
   assignments,
   configs,
 }: Requested): CreatableTopic {
@@ -65,6 +66,7 @@ function creatable({
     name,
     numPartitions,
     replicationFactor,
+    wantedFactor,
     assignments: assignments.length === 0 ? null : assignments,
     configs,
   };

@@ -57,7 +57,9 @@ function respondToAll(request: DescribeConfigsRequest, { broker }: RequestContex
   const source: Source = {
     broker,
     withDocumentation: includeDocumentation,
-    ofBroker: isRequested(ResourceType.broker) ? describeBroker(broker.config, includeDocumentation) : [],
+    ofBroker: isRequested(ResourceType.broker)
+      ? describeBroker(broker.config, includeDocumentation, broker.metadata.image.brokers.size)
+      : [],
     describeTopic: isRequested(ResourceType.topic) ? topicDescriber(broker.config, 'understood') : () => [],
     entriesLeft: entriesMax(broker),
   };

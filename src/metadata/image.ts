@@ -125,6 +125,7 @@ export class ImageEdit {
           epochFloor: record.epochFloor ?? 0,
           isRestarted: record.isRestarted,
           transition: record.transition,
+          wantedFactor: record.wantedFactor,
         };
         return;
       case 'topic-config': {

@@ -1,7 +1,7 @@
 /** Topics that the broker creates for itself, as Kafka does, with their own partition counts and settings. */
 import type { BrokerConfig, IntegerKey } from '../config/broker-config';
-import { SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from './schemas-topic';
-import type { CreatableTopic } from './types';
+import { isProtectedSchemasTopic, SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from './schemas-topic';
+import type { CreatableTopic, MetadataImage } from './types';
 
 /** Committed offsets and groups. */
 export const CONSUMER_OFFSETS_TOPIC_NAME = '__consumer_offsets';
@@ -13,25 +13,22 @@ export const TRANSACTION_STATE_TOPIC_NAME = '__transaction_state';
 export const SHARE_STATE_TOPIC_NAME = '__share_group_state';
 
 /** By topic name. */
-export const REPLICATION_FACTOR_KEYS = {
-  [CONSUMER_OFFSETS_TOPIC_NAME]: 'offsets.topic.replication.factor',
-  [TRANSACTION_STATE_TOPIC_NAME]: 'transaction.state.log.replication.factor',
-  [SHARE_STATE_TOPIC_NAME]: 'share.coordinator.state.topic.replication.factor',
-} as const;
+const REPLICATION_FACTOR_KEYS: ReadonlyMap<string, IntegerKey> = new Map([
+  [CONSUMER_OFFSETS_TOPIC_NAME, 'offsets.topic.replication.factor'],
+  [TRANSACTION_STATE_TOPIC_NAME, 'transaction.state.log.replication.factor'],
+  [SHARE_STATE_TOPIC_NAME, 'share.coordinator.state.topic.replication.factor'],
+  [SCHEMAS_TOPIC_NAME, 'registry.topic.replication.factor'],
+]);
 
-/**
- * The replication factor that each internal topic grows to as brokers join, by topic name. Without a
- * properties file, the factor of 1 is meant for a single broker, so Kafka's default applies instead.
- */
-export function internalFactors(config: BrokerConfig): ReadonlyMap<string, number> {
-  const factors = new Map(
-    Object.entries(REPLICATION_FACTOR_KEYS).map(([name, key]) => [
-      name,
-      config.shippedKeys.has(key) ? Number(config.defaultValue(key)) : config.int(key),
-    ]),
-  );
-  return factors.set(SCHEMAS_TOPIC_NAME, config.int('registry.topic.replication.factor'));
-}
+/** The setting whose replication factor a topic of the broker follows; null for the topics of users. */
+export const factorKeyOf = (name: string, image: MetadataImage): IntegerKey | null =>
+  name === SCHEMAS_TOPIC_NAME && !isProtectedSchemasTopic(name, image)
+    ? null
+    : (REPLICATION_FACTOR_KEYS.get(name) ?? null);
+
+/** The replication factor that each internal topic grows to as brokers join, by topic name. */
+export const internalFactors = (config: BrokerConfig): ReadonlyMap<string, number> =>
+  new Map([...REPLICATION_FACTOR_KEYS].map(([name, key]) => [name, config.int(key)]));
 
 export const schemasTopicRequest = (config: BrokerConfig): CreatableTopic => ({
   name: SCHEMAS_TOPIC_NAME,
@@ -40,13 +37,6 @@ export const schemasTopicRequest = (config: BrokerConfig): CreatableTopic => ({
   assignments: null,
   configs: SCHEMAS_TOPIC_CONFIGS,
 });
-
-/** Whether a setting has the default of a cluster only because the node names one controller. It may still be alone. */
-export const isAssumed = (key: string, { cluster, shippedKeys }: BrokerConfig): boolean =>
-  cluster !== null &&
-  cluster.voters.length <= 1 &&
-  cluster.bootstrapServers.length <= 1 &&
-  shippedKeys.has(key);
 
 /** Overrides the broker's default for other topics. */
 const neverCached = { name: 'write.caching', value: 'false' };
@@ -61,7 +51,7 @@ export function automaticTopic(name: string, config: BrokerConfig, brokerCount?:
   const text = (key: string): string | null => config.value(key);
   // A minimum that is meant for three brokers would stop two whenever one of them is down.
   const minInSync = (key: string): string | null =>
-    brokerCount !== undefined && brokerCount < 3 && isAssumed(key, config) ? '1' : text(key);
+    brokerCount !== undefined && brokerCount < 3 && !config.isSet(key) ? '1' : text(key);
   if (name === SCHEMAS_TOPIC_NAME && config.int('registry.port') >= 0) return schemasTopicRequest(config);
   switch (name) {
     case CONSUMER_OFFSETS_TOPIC_NAME:
@@ -122,4 +112,4 @@ export function automaticTopic(name: string, config: BrokerConfig, brokerCount?:
 
 /** -1, which selects the controller's value, unless the user has set the key for this broker. */
 const ownCount = (key: IntegerKey, config: BrokerConfig): number =>
-  config.isSet(key) && !config.shippedKeys.has(key) ? config.int(key) : -1;
+  config.isSet(key) ? config.int(key) : -1;

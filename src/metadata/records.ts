@@ -43,6 +43,7 @@ export type MetadataRecord =
       readonly epochFloor?: number | undefined;
       readonly isRestarted?: boolean | undefined;
       readonly transition?: Transition | undefined;
+      readonly wantedFactor?: number | undefined;
     }
   | {
       readonly kind: 'topic-config';
@@ -141,6 +142,7 @@ export function encodeMetadataRecord(record: MetadataRecord): Buffer {
           permitHolder: transition?.permit?.nodeId ?? -1,
           permitTerm: transition?.permit?.term ?? -1,
           restarted: record.isRestarted === true,
+          wantedFactor: record.wantedFactor ?? 0,
           ...(directories === undefined ? {} : { directories }),
         },
         directories === undefined ? 0 : 1,
@@ -273,6 +275,7 @@ export function decodeMetadataRecord(value: Buffer | null, offset: number): Meta
         epochFloor,
         isRestarted: record.value.restarted || undefined,
         transition,
+        wantedFactor: record.value.wantedFactor || undefined,
       };
     }
     case 'ConfigRecord': {

@@ -76,6 +76,11 @@ export interface PartitionImage {
   readonly isRestarted?: boolean | undefined;
   /** Absent: the partition is as it was created. */
   readonly transition?: Transition | undefined;
+  /**
+   * The controller adds replicas up to this number as brokers join. It is stored if there were too few brokers, or if a
+   * user has changed the factor. Absent: an internal topic follows its setting, and any other stays as it is.
+   */
+  readonly wantedFactor?: number | undefined;
 }
 
 export interface TopicImage {
@@ -177,6 +182,8 @@ export interface CreatableTopic {
   /** -1: broker default, or the size of `assignments`. */
   readonly numPartitions: number;
   readonly replicationFactor: number;
+  /** The client has lowered this factor to the number of brokers that it saw. */
+  readonly wantedFactor?: number | undefined;
   /** [partition] -> node ids; null: placed by the controller. */
   readonly assignments:
     | readonly { readonly partitionIndex: number; readonly brokerIds: readonly number[] }[]
@@ -409,7 +416,10 @@ export interface Metadata {
   reassign(
     request: {
       readonly partitions: readonly Reassignment[];
+      /** If true, the number of replicas is the user's choice, and replaces `PartitionImage.wantedFactor`. */
       readonly mayChangeFactor: boolean;
+      /** The controller's own moves may add the replicas that a partition lacks. */
+      readonly isAutomatic?: boolean;
       readonly timeoutMs: number;
     },
     done: (results: readonly Result[]) => void,

@@ -23,7 +23,7 @@ import type { Metadata, Reassignment } from '../../metadata/types';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { Logger } from '../../telemetry/logger';
 import type { FreeSpace } from './free-space';
-import { InternalReplicas } from './internal-replicas';
+import { type Factors, MissingReplicas } from './missing-replicas';
 import { RackWarnings } from './rack-warnings';
 import { type Usage, UsageSurvey } from './usage';
 
@@ -64,9 +64,9 @@ export class Balancer {
   readonly #options: BalancerOptions;
   readonly #survey: UsageSurvey;
   readonly #rackWarnings: RackWarnings;
-  readonly #internalReplicas: InternalReplicas;
+  readonly #missingReplicas: MissingReplicas;
   /**
-   * Delay until the next round if internal topics need more replicas but cannot get them yet, for example
+   * Delay until the next round if partitions need more replicas but cannot get them yet, for example
    * during elections.
    */
   #retryMs = BUSY_MS;
@@ -83,7 +83,7 @@ export class Balancer {
     this.#options = options;
     this.#survey = new UsageSurvey(options);
     this.#rackWarnings = new RackWarnings(options.config, options.logger);
-    this.#internalReplicas = new InternalReplicas(options);
+    this.#missingReplicas = new MissingReplicas(options);
     this.#wait(false);
   }
 
@@ -119,7 +119,7 @@ export class Balancer {
     if (!isController() || !servesMoves(metadata().image.features)) return this.#wait(false);
     const brokers = this.#brokers();
     const takerIds = brokers.filter(({ isAlive, isLeaving }) => isAlive && !isLeaving).map(({ id }) => id);
-    this.#internalReplicas.findShort(takerIds, (factors) => {
+    this.#missingReplicas.find(takerIds, (factors) => {
       const isWanted = this.#isOn || factors.size > 0 || brokers.some(({ isLeaving }) => isLeaving);
       if (!isWanted || this.#isClosed) return this.#wait(false);
       this.#electLeaders();
@@ -162,11 +162,8 @@ export class Balancer {
     }));
   }
 
-  /** @param factors  Replication factors of the topics that need more replicas. */
-  #begin(
-    usageOf: (topicId: string, index: number) => Usage | undefined,
-    factors: ReadonlyMap<string, number>,
-  ): void {
+  /** @param factors  Of the partitions that need more replicas. */
+  #begin(usageOf: (topicId: string, index: number) => Usage | undefined, factors: Factors): void {
     const { config, logger, metadata } = this.#options;
     const brokers = this.#brokers();
     const staying = new Set(brokers.filter(({ isLeaving }) => !isLeaving).map(({ id }) => id));
@@ -212,16 +209,20 @@ export class Balancer {
         evens: this.#isOn && isComplete,
         movesMax,
         slackCount: SLACK_COUNT,
-        factorOf: ({ name, replicas }) => Math.max(replicas.length, factors.get(name) ?? 0),
+        factorOf: ({ name, index, replicas }) =>
+          Math.max(replicas.length, factors.get(name)?.get(index) ?? 0),
       });
     if (movingCount === 0) this.#noteBlockedDrain(moves.length === 0, brokers, partitions);
     this.#retryMs = moves.length === 0 && movingCount === 0 && factors.size > 0 ? 2 * this.#retryMs : BUSY_MS;
     if (moves.length === 0) return this.#wait(movingCount > 0, factors.size > 0 ? this.#retryMs : undefined);
-    const mayChangeFactor = moves.some(
-      ({ partition, replicas }) => replicas.length > partition.replicas.length,
-    );
     const requested = moves.map(({ partition: { name, index }, replicas }) => ({ name, index, replicas }));
-    metadata().reassign({ partitions: requested, mayChangeFactor, timeoutMs: RESPONSE_MS }, (results) => {
+    const request = {
+      partitions: requested,
+      mayChangeFactor: false,
+      isAutomatic: true,
+      timeoutMs: RESPONSE_MS,
+    };
+    metadata().reassign(request, (results) => {
       for (const [at, { errorCode, errorMessage }] of results.entries()) {
         const { partition, replicas } = moves[at]!;
         const way = `${partition.name}-${partition.index} from brokers ${partition.replicas.join()} to ${replicas.join()}`;

@@ -20,7 +20,6 @@ import {
   type PlannedMove,
   planMoves,
 } from '../../metadata/controller/balance';
-import { REPLICATION_FACTOR_KEYS } from '../../metadata/internal-topics';
 import { type RackedBroker, Racks } from '../../metadata/racks';
 import { counted } from '../../text/counted';
 import { ALL_BROKERS, drainedOf, isMoving, megabytesOf, sizeOf, targetOf, watch } from './cluster-status';
@@ -279,12 +278,8 @@ export function balanceInputOf(
   return { brokers, partitions: placed };
 }
 
-/** @param factors  Internal topics with fewer replicas get more. @throws ArgumentError */
-function movesOf(
-  layout: Layout,
-  drained: readonly number[],
-  factors: ReadonlyMap<string, number>,
-): readonly PlannedMove[] {
+/** @throws ArgumentError */
+function movesOf(layout: Layout, drained: readonly number[]): readonly PlannedMove[] {
   const down = downOf(layout, drained);
   if (down !== undefined)
     throw new ArgumentError(
@@ -295,18 +290,13 @@ function movesOf(
     evens: true,
     movesMax: Number.POSITIVE_INFINITY,
     slackCount: 1,
-    factorOf: ({ name, replicas }) => Math.max(replicas.length, factors.get(name) ?? 0),
   });
 }
 
 /** The controller may have added replicas since the plan was made. Then the move is left to the next plan. */
 async function startMove({ cluster }: Session, { partition, replicas }: PlannedMove): Promise<void> {
-  const mayChangeFactor =
-    replicas.length !== partition.replicas.length || !Object.hasOwn(REPLICATION_FACTOR_KEYS, partition.name);
   try {
-    await cluster.retrying(() =>
-      reassign(cluster, partition.name, partition.index, replicas, mayChangeFactor),
-    );
+    await cluster.retrying(() => reassign(cluster, partition.name, partition.index, replicas, false));
   } catch (error) {
     if (!(error instanceof ResponseError && error.code === 'INVALID_REPLICATION_FACTOR')) throw error;
   }
@@ -315,11 +305,7 @@ async function startMove({ cluster }: Session, { partition, replicas }: PlannedM
 export async function balance(session: Session, isDryRun: boolean): Promise<void> {
   const { cluster } = session;
   const drained = await drainedOf(session);
-  const settings = await brokerSettings(session);
-  const factors = new Map(
-    Object.entries(REPLICATION_FACTOR_KEYS).map(([name, key]) => [name, Number(settings.get(key) ?? 0)]),
-  );
-  if (isDryRun) return showMoves(session, movesOf(await describeLayout(cluster), drained, factors));
+  if (isDryRun) return showMoves(session, movesOf(await describeLayout(cluster), drained));
   let wholeMs = performance.now();
   await watch(session, async (layout) => {
     // A busy broker may be briefly unresponsive, and reassignments make brokers busy.
@@ -328,7 +314,7 @@ export async function balance(session: Session, isDryRun: boolean): Promise<void
     else if (performance.now() - wholeMs < cluster.timeoutMs)
       return `Waiting for broker ${down.id}, which is down`;
     const moving = layout.partitions.filter(isMoving);
-    const moves = movesOf(layout, drained, factors);
+    const moves = movesOf(layout, drained);
     for (const move of moves.slice(0, Math.max(0, MOVES_MAX - moving.length))) await startMove(session, move);
     if (moving.length + moves.length === 0) return null;
     return `${counted(moving.length, 'partition')} with ${megabytesOf(moving)} ${moving.length === 1 ? 'is' : 'are'} moving, ${moves.length} ${moves.length === 1 ? 'is' : 'are'} queued`;

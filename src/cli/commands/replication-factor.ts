@@ -13,11 +13,17 @@ export async function setReplicationFactor(session: Session, name: string, facto
   const { cluster } = session;
   check((await cluster.describe([name])).topics[0]!.errorCode, `Topic ${name}`);
   const drained = await drainedOf(session);
+  const stated = new Set<number>();
   let progressMs = performance.now();
   await watch(session, async (layout) => {
     const own = layout.partitions.filter((partition) => partition.name === name);
     const moving = own.filter(isMoving);
     const open = own.filter((partition) => targetOf(partition).length !== factor);
+    // A partition that has this factor only for lack of brokers would otherwise grow later.
+    for (const partition of own.filter((one) => targetOf(one).length === factor && !stated.has(one.index))) {
+      await cluster.retrying(() => reassign(cluster, name, partition.index, targetOf(partition)));
+      stated.add(partition.index);
+    }
     if (moving.length + open.length === 0) return null;
     const { brokers, partitions } = balanceInputOf(layout, drained);
     const registered = brokers.filter(({ isLeaving }) => !isLeaving).length;

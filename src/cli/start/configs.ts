@@ -89,7 +89,8 @@ export function readConfigs(
     const ofNode = [...localNodeOverrides(index, ports)].map(([key, value]) => `${key}=${value}`);
     // The first node of a process serves health and metrics.
     const silent = index === 0 || processes !== undefined ? [] : ['admin.port=-1'];
-    const copies = processes !== undefined && file === null ? ONE_COPY : [];
+    const copies =
+      processes === undefined ? [] : ONE_COPY.filter((setting) => !file?.has(setting.split('=')[0]!));
     const override = [...ofNode, ...silent, ...copies, ...options.override];
     const ofOne = { ...options, override, port: own, dataDir: join(dataDir, String(index)) };
     return readConfig(ofOne, shared, index === 0 ? logger : null, environment);

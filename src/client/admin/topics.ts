@@ -29,10 +29,18 @@ export interface NewTopic {
   /** -1: the broker's default; also for `replicationFactor`. */
   readonly partitions: number;
   readonly replicationFactor: number;
+  /** Pyralog adds replicas up to this number as brokers join. Kafka ignores it. */
+  readonly wantedFactor?: number;
   readonly configs: readonly (readonly [key: string, value: string])[];
   /** The brokers of each partition, by index; by default the cluster chooses. */
   readonly assignments?: readonly (readonly number[])[];
 }
+
+/** The same topic with no more replicas than there are brokers, until others join. */
+export const fittedTo = (brokerCount: number, topic: NewTopic): NewTopic =>
+  topic.replicationFactor > brokerCount
+    ? { ...topic, replicationFactor: brokerCount, wantedFactor: topic.replicationFactor }
+    : topic;
 
 export async function createTopics(
   cluster: Cluster,
@@ -62,13 +70,16 @@ async function sendCreateTopics(cluster: Cluster, topics: readonly NewTopic[], v
   const response = await connection.send(
     { request: CreateTopicsRequest, response: CreateTopicsResponse },
     {
-      topics: topics.map(({ name, partitions, replicationFactor, configs, assignments = [] }) => ({
-        name,
-        numPartitions: partitions,
-        replicationFactor,
-        assignments: assignments.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
-        configs: configs.map(([key, value]) => ({ name: key, value })),
-      })),
+      topics: topics.map(
+        ({ name, partitions, replicationFactor, wantedFactor = 0, configs, assignments = [] }) => ({
+          name,
+          numPartitions: partitions,
+          replicationFactor,
+          wantedFactor,
+          assignments: assignments.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
+          configs: configs.map(([key, value]) => ({ name: key, value })),
+        }),
+      ),
       timeoutMs: cluster.timeoutMs,
       validateOnly,
     },

@@ -17,9 +17,6 @@ export function confluentLocalDefaults(settings: ReadonlyMap<string, string>): R
   if (!needsDefaults || !isPlain) return new Map();
   const defaults = new Map([
     ['listener.security.protocol.map', PROTOCOLS],
-    ['offsets.topic.replication.factor', '1'],
-    ['transaction.state.log.replication.factor', '1'],
-    ['transaction.state.log.min.isr', '1'],
     ['group.initial.rebalance.delay.ms', '0'],
   ]);
   if (!settings.has('broker.id')) defaults.set('node.id', '1');

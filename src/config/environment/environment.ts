@@ -84,7 +84,7 @@ export function readEnvironment(
   if (directory !== settings.get('log.dir')) settings.set('log.dirs', directory);
   // As in all images, the id applies only to a new directory; an existing one keeps its id.
   if (isUsed) settings.delete('cluster.id');
-  const cluster = otherBrokers(image, sources, directory);
+  const cluster = otherBrokers(image, sources, directory, dialect === 'apache' || dialect === 'confluent');
   for (const [key, value] of cluster.settings) settings.set(key, value);
   const named: Environment['named'] = (message, others) =>
     inVariables(message, dialects[dialect], image, others ?? new Map());

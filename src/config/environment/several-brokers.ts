@@ -8,32 +8,24 @@
  */
 import { decodeIdentity, decodeJoinedCluster } from '../../../storage';
 import { listElements } from '../keys';
+import { highestFactor, SINGLE_WITHOUT_ZOOKEEPER, signOfSeveral } from '../other-brokers';
 import { type HostSeries, hostSeriesOf, seriesWithPlainFirst } from './host-series';
 import { protocolOfListener } from './secrets';
 import { nodeIdIn } from './single-image-variables';
 import type { ContainerSources, ImageSettings } from './variables';
 
-/**
- * A replication factor implies at least that many brokers. Kafka's default for offsets is 3, and groups do
- * not work with fewer brokers, so a single broker sets 1. The default for transactions is 3 too, but many
- * setups do not use them and leave it unchanged.
- */
-const replicationFactors: readonly (readonly [key: string, byDefault: number])[] = [
-  ['default.replication.factor', 1],
-  ['offsets.topic.replication.factor', 3],
-  ['transaction.state.log.replication.factor', 1],
-];
 const VOTERS = 'controller.quorum.voters';
 const THIRD_VOTER = 'cluster.third.voter.enable';
+const FOUNDING_NODES = 'cluster.founding.nodes';
 const VOTERS_MAX = 3;
+/** If so many names resolve, a wildcard in the DNS matches any name. */
+const RUNNING_MAX = 9;
 
 /** Clusters whose host names end in the ids have always used 9093, which a rolling upgrade must not change. */
 const ports = { original: 9093, unused: 9643 } as const;
 
 /** How long to wait for the name of a container that may exist, and of one that must. */
 const waitMs = { optional: 5_000, required: 20_000 } as const;
-
-const SINGLE = 'For a single broker, remove zookeeper.connect.';
 
 export interface OtherBrokers {
   /** The voters, and the node id if ZooKeeper would have assigned it. */
@@ -59,10 +51,12 @@ interface Broker {
 /** What the data directory was used for: nothing, a single broker, or a cluster with these first voters. */
 type History = 'new' | 'single' | readonly number[];
 
+/** @param hasKafkaDefaults  Otherwise the image is based on Kafka's sample file, whose replication factors are 1. */
 export function otherBrokers(
   image: ImageSettings,
   sources: ContainerSources,
   directory: string,
+  hasKafkaDefaults: boolean,
 ): OtherBrokers {
   const { settings } = image;
   const zookeeper = settings.get('zookeeper.connect') ?? '';
@@ -74,8 +68,8 @@ export function otherBrokers(
   const bound = hostsIn(settings.get('listeners'));
   const numbered = hostSeriesOf([...advertised, ...bound, sources.variables.get('HOSTNAME') ?? ''], id);
   const isNamedById = numbered?.own === (id ?? 1) && advertised.includes(numbered.nameOf(numbered.own));
-  const sign = signOfSeveral(image, idKey, isNamedById);
-  const count = replicasOf(settings, numbered !== null).count;
+  const sign = signOfSeveral(settings, idKey, hasKafkaDefaults && isNamedById);
+  const { count } = highestFactor(settings, hasKafkaDefaults && numbered !== null);
   const mayHavePlainFirst = count > 1 && (numbered === null ? id === 1 : isNamedById && numbered.own > 1);
   const find = (names: readonly string[]): string | null =>
     names.length === 0 ? null : sources.findHost(names, waitMs.optional);
@@ -95,14 +89,24 @@ export function otherBrokers(
   const message =
     sign === null && series.own === 1 && count === 1
       ? `zookeeper.connect is not used. Brokers such as ${series.nameOf(2)} join this one, as if each had ${VOTERS}=${voters}.`
-      : `${sign ?? `Host name ${series.nameOf(series.own)}`}: this is one of several brokers. They find each other without ZooKeeper, as if each had ${VOTERS}=${voters}. ${SINGLE}`;
+      : `${sign ?? `Host name ${series.nameOf(series.own)}`}: this is one of several brokers. They find each other without ZooKeeper, as if each had ${VOTERS}=${voters}. ${SINGLE_WITHOUT_ZOOKEEPER}`;
   const derived = new Map([[VOTERS, voters]]);
   if (id === null) derived.set(idKey, String(series.own));
   // A replication factor of 2 does not show whether there is a third broker.
   if (numbers.length === 2 && !settings.has(THIRD_VOTER)) derived.set(THIRD_VOTER, 'true');
+  const warnings = [message, ...portConflict(settings, port)];
+  const mayFoundAlone =
+    history === 'new' && numbers.join() === String(series.own) && !settings.has(FOUNDING_NODES);
+  const running = mayFoundAlone && id !== null && id > 0 ? runningWithZero(series, zookeeper, sources) : [];
+  if (running.length > 0) {
+    derived.set(FOUNDING_NODES, String(running.length + 1));
+    warnings.push(
+      `This broker founds a cluster only together with ${running.join(', ')}. If ${running[0]} has started alone, set ${VOTERS} on each broker. If it belongs to another cluster, set ${FOUNDING_NODES}=1.`,
+    );
+  }
   return {
     settings: derived,
-    warnings: [message, ...portConflict(settings, port)],
+    warnings,
     problems: [],
   };
 }
@@ -147,38 +151,32 @@ function votersOf(broker: Broker, { findHost }: ContainerSources): readonly numb
   return from(findHost([nameOf(last), nameOf(zero)], waitMs.required) === nameOf(zero) ? zero : one);
 }
 
-function replicasOf(
-  settings: ReadonlyMap<string, string>,
-  usesDefaults: boolean,
-): { readonly key: string; readonly count: number } {
-  return replicationFactors
-    .map(([key, byDefault]) => ({ key, count: Number(settings.get(key) ?? (usesDefaults ? byDefault : 1)) }))
-    .reduce((highest, next) => (next.count > highest.count ? next : highest), { key: '', count: 1 });
-}
-
-/** The setting that shows that there are several brokers; null if none does. */
-function signOfSeveral(
-  { settings, variableOf }: ImageSettings,
-  idKey: string,
-  usesDefaults: boolean,
-): string | null {
-  const shown = (key: string): string => `${key}=${settings.get(key)}`;
-  const { count, key } = replicasOf(settings, usesDefaults);
-  if (count > 1) return `${key}=${count}`;
-  if (variableOf.has('min.insync.replicas') && Number(settings.get('min.insync.replicas')) > 1)
-    return shown('min.insync.replicas');
-  if (listElements(settings.get('zookeeper.connect')!).length > 1) return shown('zookeeper.connect');
-  // Most single brokers are 0, 1, 101 or 1001.
-  return Number(settings.get(idKey)) % 100 > 1 ? shown(idKey) : null;
+/**
+ * The other running brokers, if the names begin at 0. That broker cannot know that it is one of several until broker 1
+ * appears, so it may have started alone. Then broker 1 must not found a second cluster.
+ */
+function runningWithZero(
+  { nameOf, own }: HostSeries,
+  zookeeper: string,
+  { findHost }: ContainerSources,
+): readonly string[] {
+  const isRunning = (number: number): boolean => findHost([nameOf(number)], 0) !== null;
+  if (namesNumber(zookeeper, own) || !isRunning(own - 1)) return [];
+  const names = [nameOf(own - 1)];
+  for (let number = own + 1; names.length < RUNNING_MAX && isRunning(number); number++)
+    names.push(nameOf(number));
+  return names.length < RUNNING_MAX ? names : [];
 }
 
 /** `kafka2` with `zookeeper2` or `zookeeper/cluster2` is a second cluster, as in setups for MirrorMaker. */
-function hasOwnZookeeper(zookeeper: string, { own }: HostSeries): boolean {
-  if (own % 100 === 1 || listElements(zookeeper).length > 1) return false;
-  return [...zookeeper.replace(/:\d+/, '').matchAll(/[a-z_-](\d+)/gi)].some(
-    ([, digits]) => Number(digits) === own,
+const hasOwnZookeeper = (zookeeper: string, { own }: HostSeries): boolean =>
+  own % 100 !== 1 && namesNumber(zookeeper, own);
+
+const namesNumber = (zookeeper: string, number: number): boolean =>
+  listElements(zookeeper).length === 1 &&
+  [...zookeeper.replace(/:\d+/, '').matchAll(/[a-z_-](\d+)/gi)].some(
+    ([, digits]) => Number(digits) === number,
   );
-}
 
 const hostsIn = (listeners = ''): readonly string[] =>
   [...listeners.matchAll(/:\/\/([\w.-]+):/g)].map(([, host]) => host!);
@@ -228,7 +226,7 @@ function refusal(
   return {
     ...alone,
     problems: [
-      `${sign}: this is one of several brokers, which do not find each other through ZooKeeper. (${SINGLE}) Set the following on each broker, using your own ids and host names:`,
+      `${sign}: this is one of several brokers, which do not find each other through ZooKeeper. (${SINGLE_WITHOUT_ZOOKEEPER}) Set the following on each broker, using your own ids and host names:`,
       idLine,
       `${VOTERS}=${voters.join()}`,
     ],

@@ -5,7 +5,7 @@
 import { ErrorCode } from '../../../protocol';
 import { commitOffsets, committedOffsets } from '../../client/admin/groups';
 import { availableEndOffsets, partitionKey, partitionName } from '../../client/admin/offsets';
-import { createTopics, deleteTopics } from '../../client/admin/topics';
+import { createTopics, deleteTopics, fittedTo } from '../../client/admin/topics';
 import { type Cluster, pause } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { SeedBatches } from './batches';
@@ -81,10 +81,7 @@ async function createMissing(
     ({ name }) => !topics.some((topic) => topic.name === name && topic.errorCode === ErrorCode.NONE),
   );
   // A file written for three brokers must also work with one.
-  const possible = missing.map((topic) => ({
-    ...topic,
-    replicationFactor: Math.min(topic.replicationFactor, brokers.length),
-  }));
+  const possible = missing.map((topic) => fittedTo(brokers.length, topic));
   const results = possible.length === 0 ? [] : await createTopics(cluster, possible);
   created.push(...results.filter(({ error }) => error === null).map(({ name }) => name));
   for (const { error, name } of results) {

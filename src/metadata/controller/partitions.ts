@@ -61,10 +61,18 @@ export function createPartitions(
     const { problem, wait } = charged(context, request.origin, replicas.length);
     if (problem !== null) return { ...problem, ...wait };
     if (!request.validateOnly) {
+      const { wantedFactor } = topic.partitions[0]!;
       for (const [at, nodeIds] of replicas.entries()) {
         const index = topic.partitions.length + at;
         const epochFloor = Math.max(state.deletedEpochs.of(topic.name), context.idFloors?.leaderEpoch ?? 0);
-        records.push({ kind: 'partition', topicId: topic.id, index, replicas: nodeIds, epochFloor });
+        records.push({
+          kind: 'partition',
+          topicId: topic.id,
+          index,
+          replicas: nodeIds,
+          epochFloor,
+          wantedFactor,
+        });
         created.push({ topicId: topic.id, index });
       }
     }

@@ -15,7 +15,7 @@ const ascending = (nodeIds: readonly number[]): number[] => [...nodeIds].sort((l
 /** If a partition is listed twice, the last assignment wins. */
 export function reassign(
   { image }: Pick<ControllerState, 'image'>,
-  { partitions, mayChangeFactor }: Parameters<Metadata['reassign']>[0],
+  { partitions, mayChangeFactor, isAutomatic = false }: Parameters<Metadata['reassign']>[0],
 ): ControllerOutcome<readonly Result[]> {
   const records = new Map<PartitionImage, MetadataRecord>();
   const response = partitions.map((requested): Result => {
@@ -28,16 +28,33 @@ export function reassign(
     }
     if (requested.replicas === null && !isMoving(partition))
       return { errorCode: ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, errorMessage: null };
-    const wrong = checkTarget(image, partition, requested, mayChangeFactor);
-    if (wrong !== null) return wrong;
     const target = requested.replicas ?? originOf(partition);
-    if (target.join() === targetOf(partition).join()) records.delete(partition);
-    else if (!servesMoves(image.features)) return refused(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
-    else records.set(partition, partitionRecord(topic.id, retargeted(partition, target)));
+    const isGrowth = isAutomatic && mayGrowTo(partition, target.length);
+    const wrong = checkTarget(image, partition, requested, mayChangeFactor || isGrowth);
+    if (wrong !== null) return wrong;
+    const isChoice =
+      !isGrowth && choosesFactor(partition, target, mayChangeFactor && requested.replicas !== null);
+    const next = isChoice ? { ...partition, wantedFactor: target.length } : partition;
+    if (target.join() === targetOf(partition).join()) {
+      if (next.wantedFactor === partition.wantedFactor) records.delete(partition);
+      else records.set(partition, partitionRecord(topic.id, next));
+    } else if (!servesMoves(image.features)) return refused(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
+    else records.set(partition, partitionRecord(topic.id, retargeted(next, target)));
     return { errorCode: ErrorCode.NONE, errorMessage: null };
   });
   return { records: [...records.values()], response };
 }
+
+/** The balancer plans from an older image, and a user may have chosen a factor since. */
+const mayGrowTo = (partition: PartitionImage, factor: number): boolean =>
+  factor > targetOf(partition).length && factor <= (partition.wantedFactor ?? factor);
+
+/**
+ * A user chooses a factor by changing it, also with a cancellation, or by stating the present one for a partition that
+ * would grow. An internal topic that is only moved keeps following its setting.
+ */
+const choosesFactor = (partition: PartitionImage, target: readonly number[], isStated: boolean): boolean =>
+  target.length !== targetOf(partition).length || (isStated && partition.wantedFactor !== undefined);
 
 function checkTarget(
   image: MetadataImage,

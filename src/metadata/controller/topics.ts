@@ -7,11 +7,11 @@ import type { MutationOrigin } from '../../quotas/client-quotas';
 import { type ApiError, refused } from '../api-error';
 import { uncordonedBrokers } from '../cordoned';
 import { servesMoves } from '../features';
-import { isAssumed, REPLICATION_FACTOR_KEYS } from '../internal-topics';
+import { factorKeyOf } from '../internal-topics';
 import type { MetadataRecord } from '../records';
-import { checkSchemasPartitions, isProtectedSchemasTopic } from '../schemas-topic';
+import { checkSchemasPartitions } from '../schemas-topic';
 import { newTopicId } from '../topic-id';
-import { checkTopicName, collisionKey, isInternalTopicName, METADATA_TOPIC_NAME } from '../topic-names';
+import { checkTopicName, collisionKey, METADATA_TOPIC_NAME } from '../topic-names';
 import type { CreatableTopic, CreatedTopic, Result } from '../types';
 import { checkAssignments } from './assignments';
 import { checkMirroredTopic } from './mirrors';
@@ -99,6 +99,8 @@ export function createTopics(
 interface PlannedTopic {
   readonly topicId: string;
   readonly partitions: readonly { readonly index: number; readonly replicas: readonly number[] }[];
+  /** See `PartitionImage`. */
+  readonly wantedFactor: number | undefined;
 }
 
 function planTopic(
@@ -109,10 +111,10 @@ function planTopic(
 ): PlannedTopic | ApiError {
   const wrong = checkName(state, topic.name) ?? checkConfigs(topic, context, state);
   if (wrong !== null) return wrong;
-  const replicas =
-    topic.assignments !== null && topic.assignments.length > 0
-      ? checkAssignments(topic, state.image)
-      : chooseReplicas(state, topic, context, notices);
+  const isAssigned = topic.assignments !== null && topic.assignments.length > 0;
+  const replicas = isAssigned
+    ? checkAssignments(topic, state.image)
+    : chooseReplicas(state, topic, context, notices);
   if ('errorCode' in replicas) return replicas;
   const tooMany = checkSchemasPartitions(topic.name, replicas.length, state.image);
   if (tooMany !== null) return tooMany;
@@ -124,7 +126,10 @@ function planTopic(
     );
   }
   const isTaken = (id: string): boolean => state.image.topicsById.has(id);
-  return { topicId: topic.topicId ?? newTopicId(context.random, isTaken), partitions };
+  const factor = Math.max(factorOf(topic, context.config), topic.wantedFactor ?? 0);
+  const grows = !isAssigned && factor > replicas[0]!.length && factorKeyOf(topic.name, state.image) === null;
+  const topicId = topic.topicId ?? newTopicId(context.random, isTaken);
+  return { topicId, partitions, wantedFactor: grows ? factor : undefined };
 }
 
 function checkName(state: ControllerState, name: string): ApiError | null {
@@ -181,24 +186,21 @@ function chooseReplicas(
     );
   }
   const partitionCount = topic.numPartitions === -1 ? config.numPartitions : topic.numPartitions;
-  const wanted = topic.replicationFactor === -1 ? config.defaultReplicationFactor : topic.replicationFactor;
+  const wanted = factorOf(topic, config);
   const brokers = placeable(uncordonedBrokers(state.image), config, wanted, isUnfit);
   const possible = replicasMax(brokers);
   let replicationFactor = wanted;
   if (!canPlace(brokers, wanted, state.image.features)) {
-    const isOfRegistry = isProtectedSchemasTopic(topic.name, state.image);
-    const isUpperBound = hasUpperBound(topic, config);
-    const mayClamp =
-      config.clampReplicationFactor || isInternalTopicName(topic.name) || isOfRegistry || isUpperBound;
+    const ownKey = factorKeyOf(topic.name, state.image);
+    const key = topic.replicationFactor === -1 ? 'default.replication.factor' : ownKey;
+    // A default suits any number of brokers, so the user has nothing to correct.
+    const isDefault = key !== null && !config.isSet(key);
+    const mayClamp = isDefault || ownKey !== null || config.clampReplicationFactor;
     if (possible === 0 || !mayClamp) return tooFewBrokers(wanted, brokers);
     replicationFactor = possible;
-    // These defaults are meant for clusters, so the user of a single broker has nothing to correct.
-    const isExpected =
-      state.image.brokers.size === 1 &&
-      (isUpperBound || (isOfRegistry && !config.settings.has('registry.topic.replication.factor')));
-    if (!isExpected)
+    if (!isDefault)
       notices.push(
-        `Topic '${topic.name}' gets ${replicationFactor} of the ${wanted} requested replicas: there are not enough brokers.`,
+        `Topic '${topic.name}' gets ${replicationFactor} of the ${wanted} requested replicas until more brokers join.`,
       );
   }
   // The first leader is random, and successive topics begin with different followers within each rack.
@@ -206,24 +208,19 @@ function chooseReplicas(
   return placeElectable(brokers, partitionCount, replicationFactor, start, reaches);
 }
 
-/** Whether the topic's factor is only assumed. */
-function hasUpperBound({ name, replicationFactor }: CreatableTopic, config: BrokerConfig): boolean {
-  if (replicationFactor === -1) return isAssumed('default.replication.factor', config);
-  return Object.entries(REPLICATION_FACTOR_KEYS).some(
-    ([topic, key]) => topic === name && isAssumed(key, config),
-  );
-}
+const factorOf = ({ replicationFactor }: CreatableTopic, config: BrokerConfig): number =>
+  replicationFactor === -1 ? config.defaultReplicationFactor : replicationFactor;
 
 function* recordsOf(
   topic: CreatableTopic,
-  { topicId, partitions }: PlannedTopic,
+  { topicId, partitions, wantedFactor }: PlannedTopic,
   epochFloor: number,
 ): Generator<MetadataRecord> {
   yield { kind: 'topic', name: topic.name, topicId };
   for (const { name, value } of topic.configs)
     yield { kind: 'topic-config', topicName: topic.name, name, value };
   for (const { index, replicas } of partitions)
-    yield { kind: 'partition', topicId, index, replicas, epochFloor };
+    yield { kind: 'partition', topicId, index, replicas, epochFloor, wantedFactor };
 }
 
 function countPartitions(topics: readonly CreatableTopic[], defaultCount: number): number {

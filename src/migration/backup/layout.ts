@@ -21,13 +21,16 @@ export interface Layout {
   readonly voterIds: readonly number[];
   /** For each partition, in the order of the input. */
   readonly replicas: readonly (readonly number[])[];
+  /** In the same order; see `PartitionImage.wantedFactor`. */
+  readonly wantedFactors: readonly (number | undefined)[];
 }
 
 const VOTERS_DEFAULT = 3;
 
 /** @throws RescueError */
 export function planLayout(
-  saved: Pick<Layout, 'replicas' | 'voterIds'> & { readonly brokers: readonly RackedBroker[] },
+  saved: Pick<Layout, 'replicas' | 'voterIds'> &
+    Partial<Pick<Layout, 'wantedFactors'>> & { readonly brokers: readonly RackedBroker[] },
   options: LayoutOptions,
 ): Layout {
   const savedRacks = new Map(saved.brokers.map(({ id, rack }) => [id, rack]));
@@ -45,12 +48,21 @@ export function planLayout(
   const voterIds =
     options.voterIds ?? (options.brokerIds === undefined ? saved.voterIds : defaultVoters(brokerIds, racks));
   const isSame = length === savedRacks.size && brokerIds.every((id) => savedRacks.has(id));
+  const wantedFactors = saved.replicas.map(
+    (before, at) =>
+      replicationFactor ?? saved.wantedFactors?.[at] ?? (before.length > length ? before.length : undefined),
+  );
   const replicas = saved.replicas.map((before, at) => {
-    const count = replicationFactor ?? Math.min(before.length, length);
+    const count = Math.min(wantedFactors[at] ?? before.length, length);
     const fits = isSame && count === before.length && before.every((id) => brokerIds.includes(id));
     return fits && racks.avoidableRisk(before) === null ? before : placeReplicas(brokers, 1, count, at)[0]!;
   });
-  return { nodeIds: [...new Set([...brokerIds, ...voterIds])].sort((a, b) => a - b), voterIds, replicas };
+  return {
+    nodeIds: [...new Set([...brokerIds, ...voterIds])].sort((a, b) => a - b),
+    voterIds,
+    replicas,
+    wantedFactors,
+  };
 }
 
 /** The first brokers, except that every rack gets a voter before any gets a second. */

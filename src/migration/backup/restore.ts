@@ -56,7 +56,11 @@ export async function restoreCluster(
   const { clusterId, floors, omittedSettings, partitions, voterIds } = manifest;
   const metadata = metadataOf(manifest);
   const replicas = partitions.map((saved) => targetOf(imageOf(metadata, saved)));
-  const layout = planLayout({ brokers: [...metadata.image.brokers.values()], voterIds, replicas }, options);
+  const wantedFactors = partitions.map((saved) => imageOf(metadata, saved).wantedFactor);
+  const layout = planLayout(
+    { brokers: [...metadata.image.brokers.values()], voterIds, replicas, wantedFactors },
+    options,
+  );
   const { only } = options;
   if (only !== undefined && !layout.nodeIds.includes(only.nodeId))
     throw new RescueError(
@@ -234,7 +238,16 @@ class ClusterLoad {
       const { epochFloor, index } = imageOf(metadata, saved);
       const replicas = layout.replicas[at]!;
       const directories = replicas.map((id) => incarnations.get(id)!);
-      yield { kind: 'partition', topicId: saved.topicId, index, replicas, directories, epochFloor };
+      const wantedFactor = layout.wantedFactors[at];
+      yield {
+        kind: 'partition',
+        topicId: saved.topicId,
+        index,
+        replicas,
+        directories,
+        epochFloor,
+        wantedFactor,
+      };
     }
   }
 }

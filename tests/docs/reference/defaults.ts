@@ -1,6 +1,6 @@
 /** Renders the table of defaults in docs/operate/configuration.md, by loading the settings of each kind of start. */
 import { type BrokerConfig, loadBrokerConfig } from '../../../src/config/broker-config';
-import { localNodeOverrides, ONE_COPY } from '../../../src/launch/local-nodes';
+import { localNodeOverrides } from '../../../src/launch/local-nodes';
 import { code, table } from './table';
 
 function load(file: ReadonlyMap<string, string> | null, overrides: Iterable<[string, string]>): BrokerConfig {
@@ -11,12 +11,10 @@ function load(file: ReadonlyMap<string, string> | null, overrides: Iterable<[str
 
 export function renderDefaults(): string {
   const ofCluster = [...localNodeOverrides(0, [9092, 9093, 9094])];
-  const oneCopy = ONE_COPY.map((setting) => setting.split('=') as [string, string]);
   const starts = new Map([
     ['with a file', load(new Map(), [])],
     ['without: one broker', load(null, [])],
     ['without: a cluster', load(null, ofCluster)],
-    ['without: `--processes`', load(null, [...ofCluster, ...oneCopy])],
   ]);
   const configs = [...starts.values()];
   // A broker's id is 1 in both cases, and the brokers of a cluster each have their own.

@@ -78,7 +78,7 @@ test('overrides replace values of the file; a start without a file uses the samp
     clampReplicationFactor: true,
     advertisedListeners: null,
   });
-  expect(config.value('offsets.topic.replication.factor')).toBe('1');
+  expect(config.value('group.initial.rebalance.delay.ms')).toBe('0');
   expect(load({}).config?.value('offsets.topic.replication.factor')).toBe('3');
   expect(() => defaultBrokerConfig({ 'num.partitions': '0' })).toThrow('num.partitions');
 });
@@ -122,7 +122,7 @@ test('the configuration reports the settings that have no effect', () => {
   const { warnings, withoutEffect } = load({
     'num.io.threads': '8',
     'num.partitions': '3',
-    'zookeeper.connect': 'zoo1:2181,zoo2:2181',
+    'zookeeper.connect': 'zoo:2181',
     'listener.name.plaintext.max.connections': '10',
     'listener.name.plaintext.num.network.threads': '2',
   });
@@ -132,7 +132,7 @@ test('the configuration reports the settings that have no effect', () => {
     'listener.name.plaintext.num.network.threads',
   ]);
   expect(warnings).toEqual([
-    'zookeeper.connect=zoo1:2181,zoo2:2181 is ignored: this broker is a cluster of its own. To form a cluster, list the brokers in controller.quorum.voters.',
+    'zookeeper.connect=zoo:2181 is ignored: this broker is a cluster of its own. To form a cluster, list the brokers in controller.quorum.voters.',
   ]);
 });
 

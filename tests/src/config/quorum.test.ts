@@ -22,6 +22,7 @@ test('a voter listens for other brokers at its own address', () => {
     ],
     bootstrapServers: [],
     mayBeNewcomer: false,
+    mustReachItself: false,
     isVoter: true,
     interBroker: null,
     isDiallable: true,
@@ -162,6 +163,29 @@ test.each([
     problem && [expect.stringContaining(problem)],
   );
 });
+
+test.each([
+  ['localhost:9093', ':9093', '', false],
+  ['named:9093', 'named:9093', '', false],
+  ['named:9093', ':9093', ',CONTROLLER://named:9093', false],
+  // Another container on the machine may have published this port.
+  ['named:9093', ':9093', '', true],
+  ['127.0.0.1:9093', '127.0.0.2:9093', '', true],
+  ['localhost:9093', 'named:9093', ',CONTROLLER://localhost:9093', true],
+])(
+  'the server %s with the listener %s and the addresses "%s" must be reached first: %s',
+  (server, bound, advertised, mustReachItself) => {
+    expect(
+      cluster({
+        'process.roles': 'broker,controller',
+        'controller.quorum.bootstrap.servers': server,
+        listeners: `PLAINTEXT://:9092,CONTROLLER://${bound}`,
+        'advertised.listeners': `PLAINTEXT://named:9092${advertised}`,
+        'controller.listener.names': 'CONTROLLER',
+      }),
+    ).toMatchObject({ mustReachItself });
+  },
+);
 
 test.each([
   ['1@a:9093,2@b:9093', '', '', 0],

@@ -253,7 +253,7 @@ describe('create topics', () => {
   test.each([
     [[1], {}, false],
     [[1], { 'registry.topic.replication.factor': '3' }, true],
-    [[1, 2], {}, true],
+    [[1, 2], {}, false],
   ])(
     'with the brokers %j and the settings %j, too few replicas of _schemas are logged: %s',
     (ids, config, isLogged) => {
@@ -299,10 +299,11 @@ describe('create topics', () => {
         'partition new0-0 replicas=1',
         '--',
         `"${name}" NONE id=new0 partitions=1 replicas=1`,
-        `! Topic '${name}' gets 1 of the 3 requested replicas: there are not enough brokers.`,
+        `! Topic '${name}' gets 1 of the 3 requested replicas until more brokers join.`,
       ].join('\n');
     const internal = '__consumer_offsets';
-    expect(create({ machine }, [topic(internal, wanted)])).toBe(clamped(internal));
+    const config = { 'offsets.topic.replication.factor': '3' };
+    expect(create({ machine, config }, [topic(internal, wanted)])).toBe(clamped(internal));
     expect(create({ machine, config: { 'replication.factor.clamp': 'true' } }, [topic('t', wanted)])).toBe(
       clamped('t'),
     );

@@ -11,7 +11,7 @@ describe.each([
     [ONE, 2, '1'],
     [ONE, 3, '2'],
     [{ ...ONE, [key]: '2' }, 2, '2'],
-    [{ 'controller.quorum.voters': '1@one:9093,2@two:9093,3@three:9093' }, 2, '2'],
+    [{ 'controller.quorum.voters': '1@one:9093,2@two:9093,3@three:9093' }, 2, '1'],
   ])('with %j and %i brokers needs %s in sync', (settings, brokerCount, value) => {
     const overrides = new Map([
       ['listeners', 'PLAINTEXT://:9092,CONTROLLER://:9093'],

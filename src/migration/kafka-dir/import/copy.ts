@@ -286,11 +286,12 @@ export class ImportCopy {
     return [
       { kind: 'topic', name: topicName, topicId },
       ...[...configs].map(([name, value]) => ({ kind: 'topic-config' as const, topicName, name, value })),
-      ...partitions.map(({ index, replicas }) => ({
+      ...partitions.map(({ index, replicas, wantedFactor }) => ({
         kind: 'partition' as const,
         topicId,
         index,
         replicas,
+        wantedFactor,
         directories: replicas.map((id) => this.#options.stores.get(id)!.identity.incarnation),
         epochFloor: this.#ends.get(partitionName(topicName, index))!.term,
       })),

@@ -85,7 +85,11 @@ export async function planImport(options: PlanOptions): Promise<ImportPlan> {
   );
   const onOneBroker = (topic: PlannedTopic): PlannedTopic => ({
     ...topic,
-    partitions: topic.partitions.map((partition) => ({ ...partition, replicas: [nodeId] })),
+    partitions: topic.partitions.map((partition) => ({
+      ...partition,
+      replicas: [nodeId],
+      wantedFactor: partition.replicas.length > 1 ? partition.replicas.length : undefined,
+    })),
   });
   return {
     sources,

@@ -10,6 +10,8 @@ export interface PlannedPartition {
   /** They replace `source` if that is damaged. */
   readonly alternatives: readonly PartitionFolder[];
   readonly replicas: readonly number[];
+  /** The number of replicas in Kafka, if there are fewer here. */
+  readonly wantedFactor?: number | undefined;
   /** No client has seen a higher one. */
   readonly leaderEpoch: number;
   /** Consumers may have read up to here. */

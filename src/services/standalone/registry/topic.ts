@@ -1,6 +1,6 @@
 /** Creates the registry's topic, or checks the one that exists. */
 import { ErrorCode } from '../../../../protocol';
-import { createTopics, describeTopicConfig } from '../../../client/admin/topics';
+import { createTopics, describeTopicConfig, fittedTo } from '../../../client/admin/topics';
 import type { Cluster } from '../../../client/cluster';
 import { check, ResponseError } from '../../../client/errors';
 import { RefusedSettingError } from '../../../security/refused-setting';
@@ -21,19 +21,19 @@ export async function ensureTopic(cluster: Cluster, options: TopicOptions, logge
   if (topics[0]!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
     if (brokers.length === 0)
       check(ErrorCode.LEADER_NOT_AVAILABLE, 'Cluster', 'no broker has registered yet');
-    const replicationFactor = Math.min(options.replicationFactor, brokers.length);
+    const replicationFactor = options.replicationFactor;
     const configs = [['cleanup.policy', 'compact']] as const;
     const { error } = (
-      await createTopics(cluster, [{ name: topic, partitions: 1, replicationFactor, configs }])
+      await createTopics(cluster, [
+        fittedTo(brokers.length, { name: topic, partitions: 1, replicationFactor, configs }),
+      ])
     )[0]!;
     // Another registry has just created it. The caller retries, and then checks it.
     if (error?.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)
       check(ErrorCode.LEADER_NOT_AVAILABLE, `Topic ${topic}`, 'it is being created');
     if (error !== null) throw error;
-    if (replicationFactor < options.replicationFactor)
-      logger.warn(
-        `Created ${topic} with the replication factor ${replicationFactor}: no more brokers are up`,
-      );
+    if (brokers.length < replicationFactor)
+      logger.warn(`Created ${topic} with the replication factor ${brokers.length}: no more brokers are up`);
     return;
   }
   check(topics[0]!.errorCode, `Topic ${topic}`);

@@ -6,13 +6,13 @@ import { readEnvironment } from '../../../../src/config/environment/environment'
 import { startInDirectory } from '../../../../src/launch/directory-broker';
 import { lineLogger } from '../../../support/fixtures';
 
-/** The voters of the broker with this number, if the brokers in `running` resolve; null if it has no list. */
-function votersOf(
+/** The settings of the broker with this number, if the brokers in `running` resolve. */
+function settingsOf(
   number: number,
   replicas: number,
   running: readonly number[],
   directory = '/none',
-): string | null {
+): ReadonlyMap<string, string> {
   const variables = {
     KAFKA_BROKER_ID: String(number),
     KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
@@ -31,8 +31,11 @@ function votersOf(
     },
     null,
   );
-  return settings.get('controller.quorum.voters') ?? null;
+  return settings;
 }
+
+const votersOf = (...broker: Parameters<typeof settingsOf>): string | null =>
+  settingsOf(...broker).get('controller.quorum.voters') ?? null;
 
 const clusters = [0, 1].flatMap((first) =>
   [2, 3, 4, 5].flatMap((size) =>
@@ -60,6 +63,16 @@ test('every derived list includes broker 1, whichever brokers have started', () 
     );
     expect(lists.filter((list) => !list.includes('1@kafka1:'))).toEqual([]);
   }
+});
+
+test.each([
+  [[1], undefined],
+  [[1, 2], undefined],
+  [[0, 1], '2'],
+  [[0, 1, 2], '3'],
+  [Array.from({ length: 50 }, (_, number) => number), undefined],
+])('broker 1 founds no cluster without a broker 0 that may have started alone: %j', (running, count) => {
+  expect(settingsOf(1, 1, running).get('cluster.founding.nodes')).toBe(count);
 });
 
 test.each([

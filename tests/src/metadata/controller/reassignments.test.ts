@@ -146,3 +146,51 @@ test('a new partition needs one broker that is not fenced', () => {
     null,
   ]);
 });
+
+describe('a partition that has two of three wanted replicas', () => {
+  const short = (): Controller => {
+    const controller = new Controller();
+    controller.apply([{ kind: 'partition', ...place, replicas: [1, 2], wantedFactor: 3 }]);
+    return controller;
+  };
+  const send = (controller: Controller, replicas: readonly number[], isAutomatic: boolean): boolean => {
+    const partitions = [{ name: 't', index: 0, replicas }];
+    const { records, response } = reassign(controller, {
+      partitions,
+      mayChangeFactor: false,
+      isAutomatic,
+      timeoutMs: 0,
+    });
+    controller.apply(records);
+    return response[0]!.errorMessage === null;
+  };
+
+  test.each([[[1]], [[1, 2]], [[3, 2]]])(
+    'keeps the factor of the reassignment to %j against an older plan',
+    (replicas) => {
+      const controller = short();
+      controller.move(replicas);
+      expect([controller.partition.wantedFactor, send(controller, [1, 2, 3], true)]).toEqual([
+        replicas.length,
+        false,
+      ]);
+    },
+  );
+
+  test('still grows after a move that may not change the factor, but only through the controller', () => {
+    const controller = short();
+    const results = [
+      send(controller, [3, 2], false),
+      send(controller, [3, 2, 1], false),
+      send(controller, [3, 2, 1], true),
+    ];
+    expect([results, controller.partition.wantedFactor]).toEqual([[true, false, true], 3]);
+  });
+
+  test('does not repeat a growth that a user has cancelled', () => {
+    const controller = short();
+    controller.move([1, 2, 3]);
+    controller.move(null);
+    expect(controller.partition.wantedFactor).toBe(2);
+  });
+});

@@ -51,7 +51,7 @@ test('a reduced replication factor is logged once for each topic that is created
   await world.create([{ name: 't', replicationFactor: 3 }]);
   await world.create([{ name: 't', replicationFactor: 3 }]);
   expect(world.lines.filter((line) => line.startsWith('warn'))).toEqual([
-    "warn Topic 't' gets 1 of the 3 requested replicas: there are not enough brokers.",
+    "warn Topic 't' gets 1 of the 3 requested replicas until more brokers join.",
   ]);
 });
 

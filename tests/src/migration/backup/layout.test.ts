@@ -17,6 +17,17 @@ test.each<[LayoutOptions, string]>([
   expect(`nodes ${nodeIds}, voters ${voterIds}: ${replicas.join(' ')}`).toBe(expected);
 });
 
+test.each<[LayoutOptions, string]>([
+  [{ brokerIds: [5] }, '1 of 3, 1 of 3, 1 of 2'],
+  [{ brokerIds: [4, 5, 6] }, '3 of -, 3 of 3, 2 of -'],
+  [{ replicationFactor: 1 }, '1 of 1, 1 of 1, 1 of 1'],
+])('with %j the partitions get and keep wanting these replicas: %s', (options, expected) => {
+  const { replicas, wantedFactors } = planLayout({ ...saved, wantedFactors: [undefined, 3] }, options);
+  expect(replicas.map(({ length }, at) => `${length} of ${wantedFactors[at] ?? '-'}`).join(', ')).toBe(
+    expected,
+  );
+});
+
 test('more replicas than brokers are refused', () => {
   expect(() => planLayout(saved, { replicationFactor: 4 })).toThrow('4 replicas do not fit on 3 brokers');
 });
