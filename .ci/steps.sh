@@ -46,7 +46,7 @@ step gate first-steps 300 suites 'npm run -s compat -- tutorials first-steps'
 
 # The clients and the differential test mostly wait, so they run beside steps whose results do not depend on timing.
 job clients-and-simulations
-step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go kafka-go java prometheus quick-mistakes quick-deliveries'
+step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go kafka-go java prometheus quick-mistakes quick-deliveries aborted'
 overlap clients cost
 step gate differential 1800 suites 'npm run -s differential -- --seed 2'
 overlap differential cost
@@ -159,7 +159,7 @@ step nightly/tests node-26 2700 suites 'npm run -s test:nodes -- 26 --of-node'
 step release kafka-tests 1800 suites '.ci/as-root npm run -s compat -- kafka-tests --count 80 --rotate $SEED --attempts 3'
 step nightly/kafka bench-rented 1500 one '.ci/as-root npm run -s bench -- rented --sides floor,ours --volumes 500 --seconds 2 --megabytes 8 --partitions 100 --cores 0.5 --no-targets'
 step nightly/kafka bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
-step nightly/clients clients-all 3600 suites '.ci/servers && npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus,quick-mistakes,quick-deliveries,mistakes,healthy-clients,healthy-debezium,flink'
+step nightly/clients clients-all 3600 suites '.ci/servers && npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus,quick-mistakes,quick-deliveries,aborted,mistakes,healthy-clients,healthy-debezium,flink'
 step nightly/explain mistakes 3600 suites '.ci/servers && npm run -s compat -- mistakes healthy-clients healthy-debezium'
 # In the gate, these suites only print the problems that a slow machine can cause.
 step nightly/explain clients-problems 1800 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go kafka-go java prometheus quick-deliveries'

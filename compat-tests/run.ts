@@ -1,5 +1,6 @@
 /** Tests real clients against a broker: `npm run compat -- [NAME...] [--except NAME,NAME]`. */
 
+import { abortedSuite } from './aborted/suite';
 import { debeziumAdviceSuite } from './apicurio-v2/advice';
 import { debeziumEditsSuite } from './apicurio-v2/edits';
 import { debeziumAvroSuite } from './apicurio-v2/suite';
@@ -81,6 +82,7 @@ const suites: readonly Suite[] = [
   healthyClientsSuite,
   healthyDebeziumSuite,
   flinkSuite,
+  abortedSuite,
   quickDeliveriesSuite,
   deliveriesSuite,
 ];

@@ -7,6 +7,7 @@
 // With "failover" it runs the application of the failover benchmark, see failover.go.
 // With "mistakes" it runs the programs of ../mistakes, see mistakes.go.
 // With "deliveries" it runs the producers of ../deliveries, see deliveries.go.
+// With "read-committed" it is a reader of ../aborted, see read_committed.go.
 package main
 
 import (
@@ -34,6 +35,10 @@ func main() {
 	}
 	if os.Args[1] == "mistakes" {
 		runMistakes()
+		return
+	}
+	if os.Args[1] == "read-committed" {
+		readCommitted(os.Args[2], os.Args[3], os.Args[4], os.Args[5])
 		return
 	}
 	if os.Args[1] == "failover" {

@@ -2,6 +2,7 @@
 //
 // Prints "ok NAME" or "not ok NAME: REASON" for each case and "end" last; the runner counts.
 // With "failover" it runs the application of the failover benchmark instead, see failover.go.
+// With "read-committed" it is a reader of ../aborted, see read_committed.go.
 package main
 
 import (
@@ -25,6 +26,10 @@ type suite struct {
 
 func main() {
 	sarama.Logger = log.New(io.Discard, "", 0)
+	if os.Args[1] == "read-committed" {
+		readCommitted(os.Args[2], os.Args[3], os.Args[4], os.Args[5])
+		return
+	}
 	if os.Args[1] == "failover" {
 		runFailover(os.Args[2:])
 		return

@@ -183,7 +183,7 @@ export interface FetchOutcome {
   readonly highWatermark: number;
   readonly lastStableOffset: number;
   readonly logStartOffset: number;
-  /** null for read_uncommitted; sorted by first offset otherwise. */
+  /** null for read_uncommitted. For the order, see `inOrderOfAppearance`. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null;
   readonly divergingEpoch: { readonly epoch: number; readonly endOffset: number } | null;
   /** Whole batches, contiguous, possibly several views; empty when there is nothing to read. */

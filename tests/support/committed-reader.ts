@@ -26,7 +26,7 @@ export class CommittedReader {
 
   /** Offset after the last fetched record; -1: there was none. */
   take({ abortedTransactions, buffers }: Pick<FetchOutcome, 'abortedTransactions' | 'buffers'>): number {
-    const begins = [...(abortedTransactions ?? [])];
+    const begins = (abortedTransactions ?? []).toSorted((one, other) => one.firstOffset - other.firstOffset);
     let nextOffset = -1;
     for (const buffer of buffers) {
       for (const at of batchPositions(buffer)) {

@@ -49,10 +49,7 @@ export class TransactionIndex {
     return null;
   }
 
-  /**
-   * The aborted transactions that overlap [fromOffset, endOffset), in ascending order of first offset, which
-   * clients rely on.
-   */
+  /** The aborted transactions that overlap [fromOffset, endOffset), in ascending order of first offset. */
   abortedBetween(fromOffset: number, endOffset: number): AbortedTransaction[] {
     const found: AbortedTransaction[] = [];
     for (let at = this.firstEndingAt(fromOffset); at < this.aborted.length; at++) {

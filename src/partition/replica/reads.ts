@@ -22,6 +22,7 @@ import type {
   OffsetOutcome,
   Partition,
 } from '../types';
+import { inOrderOfAppearance } from './aborted-order';
 import { lastFiller, withoutFillers } from './fillers';
 
 /** The part of the partition that reads use. */
@@ -190,7 +191,7 @@ export function fetchAfterGap(
   });
 }
 
-/** Aborted transactions that overlap the batches that were read, in order of their first offsets. */
+/** Aborted transactions that overlap the batches that were read. */
 function abortedIn(
   side: ReadSide,
   offset: number,
@@ -202,7 +203,7 @@ function abortedIn(
   for (let at = 0, next = batchEnd(last, 0); next > 0; at = next, next = batchEnd(last, at)) {
     endOffset = nextOffsetOf(last, at);
   }
-  return side.producers.abortedBetween(offset, endOffset);
+  return inOrderOfAppearance(side.producers.abortedBetween(offset, endOffset), buffers);
 }
 
 /**
