@@ -111,7 +111,7 @@ export type ProducerResult =
 
 /** Whether a batch is a retry of the stored batches with which it was compared, by their first offsets. */
 export type Comparisons = ReadonlyMap<number, boolean>;
-export const NO_COMPARISONS: Comparisons = new Map();
+export const NO_COMPARISONS: ReadonlyMap<number, boolean> = new Map();
 
 const APPEND: ProducerResult = { kind: 'append' };
 
