@@ -14,7 +14,7 @@ import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { keptIn, whenInternalTopic } from './internal-topics';
 import { rejectionMessage } from './rejection-message';
-import { endpointForClient } from './topics';
+import { coordinatorTopic, endpointForClient } from './topics';
 import { mustLeave } from './turn-away';
 
 type Response = InputOf<typeof FindCoordinatorResponse>;
@@ -65,7 +65,7 @@ export const findCoordinator: Handler<FindCoordinatorRequest, Response> = {
       find(key).errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
     if (mustLeave(context, () => keys.some(isUnavailable))) return { response: 'close' };
     const build = (): Response => reply(keys, find, context);
-    const topic = context.broker.metadata.image.topicsByName.get(topicName);
+    const topic = coordinatorTopic(topicName, context.broker);
     if (topic === undefined)
       return { response: delayed((respond) => whenInternalTopic(topicName, context.broker, respond(build))) };
     const indexes = new Set(keys.map((key) => keptIn(topicName, key, context.broker)!));
@@ -86,7 +86,7 @@ function requestedKeys(request: FindCoordinatorRequest, { header }: RequestConte
 function coordinatorOf(key: string, topicName: string, context: RequestContext): Found {
   const { broker } = context;
   const { metadata } = broker;
-  const topic = metadata.image.topicsByName.get(topicName);
+  const topic = coordinatorTopic(topicName, broker);
   const partition = keptIn(topicName, key, broker);
   if (topic === undefined || partition === null) return unavailable(`${topicName} does not exist yet.`);
   const { leaderId } = metadata.leadership(topic.id, partition);

@@ -5,10 +5,12 @@ import {
   type InputOf,
   zeroUuid,
 } from '../../protocol';
+import type { DoomedTopic } from '../metadata/controller/deletions';
 import type { DeletedTopic } from '../metadata/types';
 import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { longestWaitMs, mutationOrigin } from './quota-client';
+import { checkedIdOf } from './topics';
 
 type Response = InputOf<typeof DeleteTopicsResponse>;
 interface Requested {
@@ -34,10 +36,10 @@ export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
       return { response: deleteTopics.errorResponse(request, errorCode, context) };
     }
     const refused: Response['responses'][number][] = [];
-    const topics: Requested[] = [];
+    const topics: DoomedTopic[] = [];
     for (const topic of requested) {
       const problem = problemOf(topic);
-      if (problem === null) topics.push(topic);
+      if (problem === null) topics.push({ ...topic, checkedId: checkedIdOf(context, topic.name) });
       else refused.push({ ...topic, errorCode: ErrorCode.INVALID_REQUEST, errorMessage: problem });
     }
     if (topics.length === 0) return { response: { throttleTimeMs: 0, responses: refused } };

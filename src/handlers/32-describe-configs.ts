@@ -15,7 +15,7 @@ import { configsOf } from '../metadata/image';
 import { describeLoggers } from './broker-loggers';
 import type { BrokerServices, Handler, RequestContext } from './handler';
 import { rejectionMessage } from './rejection-message';
-import { topicNameProblem } from './topics';
+import { findTopic, topicNameProblem } from './topics';
 
 type Response = InputOf<typeof DescribeConfigsResponse>;
 type Result = Response['results'][number];
@@ -51,11 +51,12 @@ export const describeConfigs: Handler<DescribeConfigsRequest, Response> = {
   }),
 };
 
-function respondToAll(request: DescribeConfigsRequest, { broker }: RequestContext): Response {
+function respondToAll(request: DescribeConfigsRequest, context: RequestContext): Response {
+  const { broker } = context;
   const { resources, includeDocumentation } = request;
   const isRequested = (type: number): boolean => resources.some(({ resourceType }) => resourceType === type);
   const source: Source = {
-    broker,
+    context,
     withDocumentation: includeDocumentation,
     ofBroker: isRequested(ResourceType.broker)
       ? describeBroker(broker.config, includeDocumentation, broker.metadata.image.brokers.size)
@@ -68,7 +69,7 @@ function respondToAll(request: DescribeConfigsRequest, { broker }: RequestContex
 
 /** Shared by all resources of one request. */
 interface Source {
-  readonly broker: BrokerServices;
+  readonly context: RequestContext;
   readonly withDocumentation: boolean;
   readonly ofBroker: readonly ConfigEntry[];
   describeTopic(overrides: ReadonlyMap<string, string>): readonly ConfigEntry[];
@@ -106,7 +107,8 @@ function describe(resource: Resource, request: DescribeConfigsRequest, source: S
 
 function entriesOf(resource: Resource, source: Source): readonly ConfigEntry[] | Result {
   const { resourceType, resourceName } = resource;
-  const { broker, withDocumentation, ofBroker, describeTopic } = source;
+  const { context, withDocumentation, ofBroker, describeTopic } = source;
+  const { broker } = context;
   const { config, metadata, logLevels } = broker;
   const invalid = (message: string): Result => failed(resource, ErrorCode.INVALID_REQUEST, message);
   const overrides = configsOf(metadata.image, resourceType, resourceName);
@@ -116,7 +118,7 @@ function entriesOf(resource: Resource, source: Source): readonly ConfigEntry[] |
       if (problem !== null) {
         return failed(resource, ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic name is invalid: ${problem}`);
       }
-      if (!metadata.image.topicsByName.has(resourceName)) {
+      if (findTopic(context, { name: resourceName }) === undefined) {
         return failed(resource, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, '');
       }
       return describeTopic(overrides);

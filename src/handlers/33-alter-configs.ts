@@ -1,6 +1,6 @@
 import type { AlterConfigsRequest, AlterConfigsResponse, ErrorCode, InputOf } from '../../protocol';
 import type { Result } from '../metadata/types';
-import { alterSettings } from './alter-settings';
+import { alterSettings, targetOf } from './alter-settings';
 import type { Handler } from './handler';
 import { isAtController } from './voters';
 
@@ -19,8 +19,7 @@ export const alterConfigs: Handler<AlterConfigsRequest, Response> = {
     const { broker } = context;
     const { validateOnly } = request;
     const resources = request.resources.map(({ resourceType, resourceName, configs }) => ({
-      type: resourceType,
-      name: resourceName,
+      ...targetOf(resourceType, resourceName, context),
       changes: configs.map(({ name, value }) => ({ name, operation: 'set' as const, value })),
       replacesAll: true,
     }));

@@ -3,6 +3,7 @@ import type { Result } from '../metadata/types';
 import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { longestWaitMs, mutationOrigin } from './quota-client';
+import { checkedIdOf } from './topics';
 
 type Response = InputOf<typeof CreatePartitionsResponse>;
 type Requested = CreatePartitionsRequest['topics'][number];
@@ -21,6 +22,7 @@ export const createPartitions: Handler<CreatePartitionsRequest, Response> = {
     const { validateOnly, timeoutMs } = request;
     const topics = request.topics.map(({ name, count, assignments }) => ({
       name,
+      checkedId: checkedIdOf(context, name),
       count,
       assignments: assignments?.map(({ brokerIds }) => brokerIds) ?? null,
     }));

@@ -2,7 +2,7 @@ import { type ElectLeadersRequest, type ElectLeadersResponse, ErrorCode, type In
 import type { Result, TopicImage } from '../metadata/types';
 import { asIs, delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
-import { findTopic } from './topics';
+import { allTopics, findTopic } from './topics';
 
 type Response = InputOf<typeof ElectLeadersResponse>;
 type TopicResult = Response['replicaElectionResults'][number];
@@ -76,8 +76,7 @@ function elect(request: ElectLeadersRequest, context: RequestContext): Promise<T
 }
 
 function electAll(request: ElectLeadersRequest, context: RequestContext): Promise<TopicResult[]> {
-  const topics = [...context.broker.metadata.image.topicsByName.values()];
-  const results = topics.map(async (topic) => {
+  const results = allTopics(context).map(async (topic) => {
     const elections = topic.partitions.map(({ index }) => electOne(topic, index, request, context));
     const all = await Promise.all(elections);
     return {

@@ -6,9 +6,9 @@ import type {
 } from '../../protocol';
 import { ResourceType } from '../config/config-entry';
 import type { AlteredResource, ConfigOperation, Result } from '../metadata/types';
-import { alterSettings } from './alter-settings';
+import { alterSettings, targetOf } from './alter-settings';
 import { alterLoggers } from './broker-loggers';
-import type { Handler } from './handler';
+import type { Handler, RequestContext } from './handler';
 import { isAtController } from './voters';
 
 type Response = InputOf<typeof IncrementalAlterConfigsResponse>;
@@ -32,7 +32,9 @@ export const incrementalAlterConfigs: Handler<IncrementalAlterConfigsRequest, Re
     const { resources, validateOnly } = request;
     const isLoggers = ({ resourceType }: Altered): boolean => resourceType === ResourceType.brokerLogger;
     const loggers = alterLoggers(resources.filter(isLoggers), broker, validateOnly);
-    const settings = resources.filter((resource) => !isLoggers(resource)).map(requested);
+    const settings = resources
+      .filter((resource) => !isLoggers(resource))
+      .map((resource) => requested(resource, context));
     return {
       response: alterSettings(broker, settings, validateOnly, isAtController(context)).then((results) => {
         const ofLoggers = loggers.values();
@@ -51,10 +53,12 @@ export const incrementalAlterConfigs: Handler<IncrementalAlterConfigsRequest, Re
     ),
 };
 
-function requested({ resourceType, resourceName, configs }: Altered): AlteredResource {
+function requested(
+  { resourceType, resourceName, configs }: Altered,
+  context: RequestContext,
+): AlteredResource {
   return {
-    type: resourceType,
-    name: resourceName,
+    ...targetOf(resourceType, resourceName, context),
     changes: configs.map(({ name, configOperation, value }) => ({
       name,
       operation: operations[configOperation] ?? null,

@@ -6,6 +6,7 @@ import {
 } from '../../protocol';
 import { isMoving } from '../metadata/transitions';
 import type { Handler } from './handler';
+import { allTopics, findTopic } from './topics';
 
 type Response = InputOf<typeof ListPartitionReassignmentsResponse>;
 
@@ -16,12 +17,14 @@ type Response = InputOf<typeof ListPartitionReassignmentsResponse>;
  */
 export const listPartitionReassignments: Handler<ListPartitionReassignmentsRequest, Response> = {
   apiKey: 46,
-  handle(request, { broker }) {
-    const { topicsByName } = broker.metadata.image;
-    const requested = request.topics?.map(({ name, partitionIndexes }) => ({
-      name,
-      partitions: partitionIndexes.flatMap((index) => topicsByName.get(name)?.partitions[index] ?? []),
-    })) ?? [...topicsByName.values()];
+  handle(request, context) {
+    const requested =
+      request.topics?.map(({ name, partitionIndexes }) => ({
+        name,
+        partitions: partitionIndexes.flatMap(
+          (index) => findTopic(context, { name })?.partitions[index] ?? [],
+        ),
+      })) ?? allTopics(context);
     const topics = requested
       .map(({ name, partitions }) => ({
         name,

@@ -7,11 +7,11 @@ import {
 import type { Assignment } from '../coordinator/group/assignors/assignment';
 import type { DescribedConsumer, DescribedConsumerGroup } from '../coordinator/group/consumer/types';
 import { GROUP_VERSION } from '../metadata/features';
-import type { MetadataImage } from '../metadata/types';
 import { groupOperations } from './authorized-operations';
 import { delayed } from './delayed';
 import { isKindServed } from './groups';
 import type { Handler, RequestContext } from './handler';
+import { findTopic } from './topics';
 
 type Response = InputOf<typeof ConsumerGroupDescribeResponse>;
 type GroupResponse = Response['groups'][number];
@@ -64,10 +64,9 @@ function responseOf(
   includeOperations: boolean,
   context: RequestContext,
 ): GroupResponse {
-  const { image } = context.broker.metadata;
   return {
     ...group,
-    members: group.members.map((member) => memberOf(member, image)),
+    members: group.members.map((member) => memberOf(member, context)),
     authorizedOperations:
       includeOperations && group.errorCode === ErrorCode.NONE
         ? groupOperations(context, group.groupId)
@@ -75,21 +74,21 @@ function responseOf(
   };
 }
 
-function memberOf(member: DescribedConsumer, image: MetadataImage): GroupResponse['members'][number] {
+function memberOf(member: DescribedConsumer, context: RequestContext): GroupResponse['members'][number] {
   return {
     ...member,
     subscribedTopicNames: [...member.subscribedTopicNames],
-    assignment: named(member.assignment, image),
-    targetAssignment: named(member.targetAssignment, image),
+    assignment: named(member.assignment, context),
+    targetAssignment: named(member.targetAssignment, context),
     memberType: member.isClassic ? CLASSIC_MEMBER : CONSUMER_MEMBER,
   };
 }
 
 /** Omits topics that have since been deleted. */
-function named(assignment: Assignment, { topicsById }: MetadataImage) {
+function named(assignment: Assignment, context: RequestContext) {
   const topicPartitions: { topicId: string; topicName: string; partitions: number[] }[] = [];
   for (const [topicId, partitions] of assignment) {
-    const topicName = topicsById.get(topicId)?.name;
+    const topicName = findTopic(context, { topicId })?.name;
     if (topicName !== undefined) topicPartitions.push({ topicId, topicName, partitions: [...partitions] });
   }
   return { topicPartitions };

@@ -6,7 +6,7 @@ import {
 } from '../../protocol';
 import { ResourceType } from '../config/config-entry';
 import type { Handler, RequestContext } from './handler';
-import { reachableBrokers } from './topics';
+import { allTopics, reachableBrokers } from './topics';
 
 type Response = InputOf<typeof ListConfigResourcesResponse>;
 
@@ -43,7 +43,7 @@ function namesOf(resourceType: number, context: RequestContext): readonly string
   const { image } = context.broker.metadata;
   switch (resourceType) {
     case ResourceType.topic:
-      return [...image.topicsByName.keys()];
+      return allTopics(context).map(({ name }) => name);
     case ResourceType.broker:
     case ResourceType.brokerLogger:
       return reachableBrokers(context).map(({ broker }) => String(broker.id));

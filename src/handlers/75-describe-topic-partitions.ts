@@ -8,7 +8,7 @@ import {
 import { Operation, Resource } from '../security/authorizer/actions';
 import { topicOperations } from './authorized-operations';
 import type { Handler, RequestContext } from './handler';
-import { topicNameProblem, withoutOfflineFollowers } from './topics';
+import { allTopics, findTopic, topicNameProblem, withoutOfflineFollowers } from './topics';
 
 type Response = InputOf<typeof DescribeTopicPartitionsResponse>;
 type TopicResponse = Response['topics'][number];
@@ -23,13 +23,12 @@ type TopicResponse = Response['topics'][number];
 export const describeTopicPartitions: Handler<DescribeTopicPartitionsRequest, Response> = {
   apiKey: 75,
   handle(request, context) {
-    const { image } = context.broker.metadata;
     const { cursor } = request;
     const all = request.topics.length === 0;
     if (cursor !== null && cursor.partitionIndex < 0) {
       return { response: describeTopicPartitions.errorResponse(request, ErrorCode.INVALID_REQUEST, context) };
     }
-    const requested = new Set(all ? image.topicsByName.keys() : request.topics.map(({ name }) => name));
+    const requested = new Set((all ? allTopics(context) : request.topics).map(({ name }) => name));
     if (cursor !== null && !all && !requested.has(cursor.topicName)) {
       return { response: describeTopicPartitions.errorResponse(request, ErrorCode.INVALID_REQUEST, context) };
     }
@@ -70,7 +69,7 @@ function page(
     if (remaining === 0) {
       return { throttleTimeMs: 0, topics, nextCursor: { topicName: name, partitionIndex: 0 } };
     }
-    const topic = metadata.image.topicsByName.get(name);
+    const topic = findTopic(context, { name });
     if (topic === undefined) {
       const isBad = topicNameProblem(name) !== null;
       const errorCode = isBad ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

@@ -9,6 +9,7 @@ import { groupOperations } from './authorized-operations';
 import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { areSharesServed } from './share-groups';
+import { findTopic } from './topics';
 
 type Response = InputOf<typeof ShareGroupDescribeResponse>;
 type GroupResponse = Response['groups'][number];
@@ -53,7 +54,6 @@ function responseOf(
   includeOperations: boolean,
   context: RequestContext,
 ): GroupResponse {
-  const { topicsById } = context.broker.metadata.image;
   return {
     ...group,
     members: group.members.map((member) => ({
@@ -62,7 +62,7 @@ function responseOf(
       assignment: {
         // Omits topics that have since been deleted.
         topicPartitions: [...member.assignment].flatMap(([topicId, partitions]) => {
-          const topicName = topicsById.get(topicId)?.name;
+          const topicName = findTopic(context, { topicId })?.name;
           return topicName === undefined ? [] : [{ topicId, topicName, partitions: [...partitions] }];
         }),
       },

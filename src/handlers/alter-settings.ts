@@ -9,7 +9,15 @@ import { previewBrokerSettings } from '../metadata/controller/configs';
 import { configsOf } from '../metadata/image';
 import type { AlteredResource, Result } from '../metadata/types';
 import { asIs, delayed } from './delayed';
-import type { BrokerServices } from './handler';
+import type { BrokerServices, RequestContext } from './handler';
+import { checkedIdOf } from './topics';
+
+/** What a request alters. The controller changes a topic only if it is the one that was authorized. */
+export const targetOf = (type: number, name: string, context: RequestContext) => ({
+  type,
+  name,
+  checkedId: type === ResourceType.topic ? checkedIdOf(context, name) : undefined,
+});
 
 /**
  * Sends the changes to the controller, except for broker settings that do not work. Only this broker can check those: the

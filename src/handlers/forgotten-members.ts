@@ -9,6 +9,7 @@ import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { clockEpoch, RECOVERY_TERM_GAP } from '../partition/raft/recovered';
 import type { Partition } from '../partition/types';
 import type { BrokerServices, RequestContext } from './handler';
+import { coordinatorTopic } from './topics';
 
 /** Members are expected back for this long: a restored cluster may run for days before clients are sent to it. */
 const RETURN_TIMEOUT_MS = 7 * 86_400_000;
@@ -35,12 +36,9 @@ export function mayBeForgotten({ broker, connection }: RequestContext, groupId: 
 }
 
 /** The partition of `__consumer_offsets` that stores a group. */
-export function offsetsLogOf(
-  { groups, metadata, partitions }: BrokerServices,
-  groupId: string,
-): Partition | undefined {
-  const topic = metadata.image.topicsByName.get(CONSUMER_OFFSETS_TOPIC_NAME);
-  return topic && partitions.get(topic.id, groups.partitionFor(groupId) ?? 0);
+export function offsetsLogOf(broker: BrokerServices, groupId: string): Partition | undefined {
+  const topic = coordinatorTopic(CONSUMER_OFFSETS_TOPIC_NAME, broker);
+  return topic && broker.partitions.get(topic.id, broker.groups.partitionFor(groupId) ?? 0);
 }
 
 /** Call with the result of a request to join a group. */

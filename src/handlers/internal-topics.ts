@@ -2,17 +2,14 @@
 import { coordinatorPartition, ErrorCode } from '../../protocol';
 import { automaticTopic } from '../metadata/internal-topics';
 import type { BrokerServices } from './handler';
+import { coordinatorTopic } from './topics';
 
 /**
  * The partition of an internal topic that stores this group or transactional id; null if the topic does not
  * exist.
  */
-export function keptIn(
-  name: string,
-  id: string,
-  { metadata }: Pick<BrokerServices, 'metadata'>,
-): number | null {
-  const topic = metadata.image.topicsByName.get(name);
+export function keptIn(name: string, id: string, broker: Pick<BrokerServices, 'metadata'>): number | null {
+  const topic = coordinatorTopic(name, broker);
   return topic === undefined ? null : coordinatorPartition(id, topic.partitions.length);
 }
 
@@ -24,7 +21,7 @@ const createTimeoutMs = 5_000;
  * missing.
  */
 export function whenInternalTopic(name: string, broker: BrokerServices, done: () => void): void {
-  if (broker.metadata.image.topicsByName.has(name)) {
+  if (coordinatorTopic(name, broker) !== undefined) {
     done();
     return;
   }

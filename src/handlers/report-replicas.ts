@@ -5,6 +5,7 @@ import { Operation, Resource } from '../security/authorizer/actions';
 import type { Reports } from '../telemetry/reports';
 import { counted } from '../text/counted';
 import type { RequestContext } from './handler';
+import { allTopics, findVisibleTopic } from './topics';
 
 const TOPICS_SHOWN = 10;
 const ABORTED_MAX = 20_000;
@@ -12,12 +13,9 @@ const ABORTED_MAX = 20_000;
 const timeText = (ms: number): string => new Date(Math.min(ms, 8.64e15)).toISOString();
 
 /** The replicas here of one topic, or of all, that the client may describe. */
-export function visibleReplicas(
-  topic: string | undefined,
-  { broker, permissions }: RequestContext,
-): PartitionReplica[] {
-  const { topicsByName } = broker.metadata.image;
-  const topics = topic === undefined ? [...topicsByName.values()] : [topicsByName.get(topic) ?? []].flat();
+export function visibleReplicas(topic: string | undefined, context: RequestContext): PartitionReplica[] {
+  const { broker, permissions } = context;
+  const topics = topic === undefined ? allTopics(context) : [findVisibleTopic(context, topic) ?? []].flat();
   return topics
     .filter(({ name }) => permissions.sees(Operation.describe, Resource.topic, name))
     .flatMap(({ id, partitions }) => partitions.map(({ index }) => broker.partitions.get(id, index)))

@@ -4,6 +4,7 @@ import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/action
 import type { Reports, VerifyStep } from '../telemetry/reports';
 import { asIs, delayed } from './delayed';
 import type { RequestContext } from './handler';
+import { allTopics } from './topics';
 
 const mayVerify = ({ permissions }: RequestContext): boolean =>
   permissions.may(Operation.alter, Resource.cluster, CLUSTER_NAME);
@@ -13,10 +14,9 @@ export function reportVerifiedTopics(
   context: RequestContext,
 ): Reports['verify-topics']['report'] {
   if (!mayVerify(context)) return null;
-  const topics = context.broker.metadata.image.topicsById.values();
   return [
     [METADATA_TOPIC_NAME, METADATA_TOPIC_ID, 1],
-    ...Array.from(topics, ({ id, name, partitions }) => [name, id, partitions.length] as const),
+    ...allTopics(context).map(({ id, name, partitions }) => [name, id, partitions.length] as const),
   ];
 }
 

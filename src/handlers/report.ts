@@ -18,6 +18,7 @@ import { reportClients } from './report-clients';
 import { reportProblems } from './report-problems';
 import { explainDisk, explainShares, explainTopic, ledReplicas, reportTransactions } from './report-replicas';
 import { reportVerifiedTopics, reportVerifyStep } from './report-verification';
+import { findVisibleTopic } from './topics';
 
 /** Any client may send a query, and it is parsed on the event loop. The longest group id has half this size. */
 const QUERY_SIZE_BYTES_MAX = 65_536;
@@ -255,11 +256,8 @@ function* activeFirst(groups: RequestContext['broker']['groups']): Generator<Gro
   for (const view of groups.views()) if (view.memberCount === 0) yield view;
 }
 
-function reportGroups(
-  query: { topic?: string },
-  { broker, permissions }: RequestContext,
-): Promise<GroupReport[]> {
-  const { topicsByName } = broker.metadata.image;
+function reportGroups(query: { topic?: string }, context: RequestContext): Promise<GroupReport[]> {
+  const { broker, permissions } = context;
   const reports: GroupReport[] = [];
   const positions: { report: GroupReport; topic: string; partition: number; offset: number; at: number }[] =
     [];
@@ -293,7 +291,7 @@ function reportGroups(
     reports.push(report);
     leftBytes -= REPORTED_GROUP_BYTES + 4 * group.length;
     for (const topic of topics) {
-      const id = topicsByName.get(topic)?.id;
+      const id = findVisibleTopic(context, topic)?.id;
       if (id === undefined) continue;
       leftBytes -= REPORTED_OFFSET_BYTES * offsets.get(topic)!.size;
       for (const [partition, { offset }] of offsets.get(topic)!) {

@@ -6,7 +6,7 @@ import { Operation, Resource } from '../security/authorizer/actions';
 import { type AcknowledgedBatch, AcknowledgeType, ShareError } from '../share/partition/types';
 import type { TopicPartitionId } from '../share/share-sessions';
 import type { RequestContext } from './handler';
-import { type LeaderHint, leaderEndpoints, leaderHint } from './topics';
+import { findTopic, type LeaderHint, leaderEndpoints, leaderHint } from './topics';
 
 export const NOT_SERVED = `Share groups are off: the level of ${SHARE_VERSION} must be at least 1.`;
 
@@ -38,13 +38,10 @@ interface RequestedTopic {
 }
 
 /** The error for a partition that the client cannot read; NONE if it can. */
-export function readError(
-  { partition, topicId }: TopicPartitionId,
-  { broker, permissions }: RequestContext,
-): ErrorCode {
-  const topic = broker.metadata.image.topicsById.get(topicId);
+export function readError({ partition, topicId }: TopicPartitionId, context: RequestContext): ErrorCode {
+  const topic = findTopic(context, { topicId });
   if (topic === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
-  if (!permissions.may(Operation.read, Resource.topic, topic.name))
+  if (!context.permissions.may(Operation.read, Resource.topic, topic.name))
     return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   return topic.partitions[partition] === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NONE;
 }

@@ -1,10 +1,12 @@
-/** Looks up topics and brokers in the metadata image. */
+/** Looks up topics and brokers in the metadata image. Handlers find topics only here (tests/tidy/bans.ts). */
 
 import { ErrorCode, zeroUuid } from '../../protocol';
 import { DIRECT_NETWORKS, isDirectClient } from '../config/direct-networks';
+import { isInternalTopicName } from '../metadata/topic-names';
 import type { BrokerImage, LeadershipImage, TopicImage } from '../metadata/types';
 import { Operation, Resource } from '../security/authorizer/actions';
-import type { RequestContext } from './handler';
+import { everyRight } from '../security/authorizer/permissions';
+import type { BrokerServices, RequestContext } from './handler';
 
 /** A topic of a request: by id in versions with ids, else by name. */
 export interface TopicReference {
@@ -13,22 +15,31 @@ export interface TopicReference {
   readonly topicId?: string | undefined;
 }
 
+/** The topic that the request was authorized for, as it was then. It may have been deleted since. */
+export function topicAtArrival(
+  { arrival }: RequestContext,
+  reference: TopicReference,
+): TopicImage | undefined {
+  const { topicId } = reference;
+  if (topicId !== undefined && topicId !== zeroUuid) return arrival.topicsById.get(topicId);
+  return arrival.topicsByName.get(reference.name ?? reference.topic ?? '');
+}
+
 /**
  * The current state of a topic that existed when the request arrived. A topic that was created since is not found, even
  * if it has the name of an earlier one, because the request's authorization and validation have not covered it.
  */
-export function findTopic(
-  { arrival, broker }: RequestContext,
-  reference: TopicReference,
-): TopicImage | undefined {
-  const { topicId } = reference;
-  const topic =
-    topicId !== undefined && topicId !== zeroUuid
-      ? arrival.topicsById.get(topicId)
-      : arrival.topicsByName.get(reference.name ?? reference.topic ?? '');
-  const { image } = broker.metadata;
-  return topic === undefined || image === arrival ? topic : image.topicsById.get(topic.id);
+export function findTopic(context: RequestContext, reference: TopicReference): TopicImage | undefined {
+  const topic = topicAtArrival(context, reference);
+  const { image } = context.broker.metadata;
+  return topic === undefined || image === context.arrival ? topic : image.topicsById.get(topic.id);
 }
+
+/** The `checkedId` for a change that the controller makes to the topic of this name. */
+export const checkedIdOf = (context: RequestContext, name: string | null): string | undefined =>
+  name === null || context.permissions === everyRight
+    ? undefined
+    : (topicAtArrival(context, { name })?.id ?? zeroUuid);
 
 /** Also finds a topic that was created after the request arrived, so the client's permission is checked again. */
 export function findVisibleTopic(
@@ -42,6 +53,14 @@ export function findVisibleTopic(
 /** A topic that was found before a wait; undefined if it has been deleted. */
 export const currentStateOf = ({ broker }: RequestContext, { id }: TopicImage): TopicImage | undefined =>
   broker.metadata.image.topicsById.get(id);
+
+/** A topic in which coordinators keep their state. Clients need no permission on it, and their request may create it. */
+export function coordinatorTopic(
+  name: string,
+  { metadata }: Pick<BrokerServices, 'metadata'>,
+): TopicImage | undefined {
+  return isInternalTopicName(name) ? metadata.image.topicsByName.get(name) : undefined;
+}
 
 /** For listings, which filter the topics by the client's permissions or require a permission on the cluster. */
 export const allTopics = ({ broker }: RequestContext): TopicImage[] => [

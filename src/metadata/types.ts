@@ -219,7 +219,16 @@ export interface DeletedTopic {
 
 export type ConfigOperation = 'set' | 'delete' | 'append' | 'subtract';
 
-export interface AlteredResource {
+/** A request to the controller that names a topic. */
+export interface CheckedTopic {
+  /**
+   * The id of the topic for which the client was authorized, or the zero id if there was none. Another topic of that name
+   * counts as missing. Absent if the client may change any topic.
+   */
+  readonly checkedId?: string | undefined;
+}
+
+export interface AlteredResource extends CheckedTopic {
   readonly type: number;
   readonly name: string;
   readonly changes: readonly {
@@ -285,7 +294,7 @@ export interface UserResult extends Result {
   readonly user: string;
 }
 
-export interface GrownTopic {
+export interface GrownTopic extends CheckedTopic {
   readonly name: string;
   /** New total number of partitions. */
   readonly count: number;
@@ -359,7 +368,7 @@ export interface Metadata {
   ): void;
   deleteTopics(
     request: {
-      readonly topics: readonly { readonly name: string | null; readonly topicId: string }[];
+      readonly topics: readonly (CheckedTopic & { readonly name: string | null; readonly topicId: string })[];
       readonly timeoutMs: number;
       readonly origin?: MutationOrigin | undefined;
     },
@@ -432,6 +441,8 @@ export interface Metadata {
   isOffline(nodeId: number): boolean;
   /** Removes a broker permanently. */
   unregisterBroker(request: { readonly brokerId: number }, done: (result: Result) => void): void;
+  /** `done(true)` when this broker has all metadata that was committed before this call. */
+  catchUp(timeoutMs: number, done: (isNewest: boolean) => void): void;
   /**
    * Makes the replica on `nodeId` the leader of a partition. NONE when it has been elected, even if the leadership
    * has moved on since; REQUEST_TIMED_OUT if that is unknown after `timeoutMs`; PREFERRED_LEADER_NOT_AVAILABLE when it

@@ -134,6 +134,21 @@ export const bans: readonly Ban[] = [
     good: ['const response = delayed((respond) => list(respond(asIs)));', 'await Promise.all(results);'],
   },
   {
+    name: 'table of topics',
+    instead: 'use src/handlers/topics.ts, which finds only the topics that the request was authorized for',
+    pattern: /\btopicsBy(?:Id|Name)\b/g,
+    where: ['src/handlers/'],
+    // Other brokers call these without a request. A client's AddPartitionsToTxn looks up its topics before any wait.
+    except: [
+      'src/handlers/topics.ts',
+      'src/handlers/24-add-partitions-to-txn.ts',
+      'src/handlers/27-write-txn-markers.ts',
+      'src/handlers/rewound-offsets.ts',
+    ],
+    bad: ['image.topicsByName.get(name)', 'const { topicsById } = context.arrival;'],
+    good: ['findTopic(context, { name })'],
+  },
+  {
     name: 'process',
     instead: 'only main.ts reads the environment and ends the process',
     pattern: /\bprocess\.(?:env|argv|exit|on|once|cwd)\b/g,

@@ -10,8 +10,11 @@ export type Guard<Request = unknown, Response = unknown> = {
   guard(handler: Handler<Request, Response>): Handler<Request, Response>;
 }['guard'];
 
-/** The permission that a request requires; null if none. */
-export type RequiredPermission = readonly [operation: number, resourceType: number, name: string] | null;
+/** The permission that a request requires; null if none. An error code rejects it whatever the client may do. */
+export type RequiredPermission =
+  | readonly [operation: number, resourceType: number, name: string]
+  | typeof ErrorCode.UNKNOWN_TOPIC_ID
+  | null;
 
 /** Kafka's authorization error for each resource type. */
 const refusals: Readonly<Record<number, ErrorCode>> = {
@@ -21,8 +24,10 @@ const refusals: Readonly<Record<number, ErrorCode>> = {
   [Resource.transactionalId]: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 };
 
-export const errorFor = ({ permissions }: RequestContext, required: RequiredPermission): ErrorCode =>
-  required === null || permissions.may(...required) ? ErrorCode.NONE : refusals[required[1]]!;
+export function errorFor({ permissions }: RequestContext, required: RequiredPermission): ErrorCode {
+  if (typeof required === 'number') return required;
+  return required === null || permissions.may(...required) ? ErrorCode.NONE : refusals[required[1]]!;
+}
 
 /** @param check  Returns the error that rejects the whole request, or NONE. */
 export const checking =

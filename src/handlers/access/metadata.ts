@@ -7,7 +7,9 @@ import {
   zeroUuid,
 } from '../../../protocol';
 import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
+import { isMalformed, requestedTopics } from '../03-metadata';
 import type { RequestContext } from '../handler';
+import { findTopic } from '../topics';
 import { changed, type Guard } from './guard';
 
 type Response = InputOf<typeof MetadataResponse>;
@@ -27,16 +29,21 @@ export const metadataGuard: Guard<MetadataRequest, Response> = (handler) => ({
         topics: response.topics.filter(({ name }) => permissions.sees(describe, Resource.topic, name ?? '')),
       }));
     }
-    const denied = new Set(topics.filter((topic) => !isAllowed(topic, request, context)));
-    if (denied.size === 0) return handler.handle(request, context);
-    const allowed = topics.filter((topic) => !denied.has(topic));
-    const refused = [...denied].map(({ name, topicId }) => ({
-      name,
-      topicId,
-      isInternal: false,
-      partitions: [],
-      errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-    }));
+    if (isMalformed(topics, context))
+      return { response: handler.errorResponse(request, ErrorCode.INVALID_REQUEST, context) };
+    const requested = requestedTopics(topics);
+    const codes = requested.map((topic) => errorOfTopic(topic, request, context));
+    const allowed = requested.filter((_, at) => codes[at] === ErrorCode.NONE);
+    if (allowed.length === requested.length) return handler.handle(request, context);
+    const refused = requested
+      .map(({ name, topicId }, at) => ({
+        name: topicId === zeroUuid ? name : null,
+        topicId,
+        isInternal: false,
+        partitions: [],
+        errorCode: codes[at]!,
+      }))
+      .filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
     return changed(handler.handle({ ...request, topics: allowed }, context), (response) => ({
       ...response,
       // In version 0 an empty list asks for all topics.
@@ -45,19 +52,18 @@ export const metadataGuard: Guard<MetadataRequest, Response> = (handler) => ({
   },
 });
 
-function isAllowed({ name, topicId }: Requested, request: MetadataRequest, context: RequestContext): boolean {
+function errorOfTopic(requested: Requested, request: MetadataRequest, context: RequestContext): ErrorCode {
   const { broker, permissions } = context;
-  const { topicsById, topicsByName } = broker.metadata.image;
-  const known = topicId === zeroUuid ? name : topicsById.get(topicId)?.name;
-  // An unknown topic id reveals nothing.
-  if (known === undefined || known === null) return true;
-  if (!permissions.may(describe, Resource.topic, known)) return false;
-  const isMissing = !topicsByName.has(known);
-  return (
-    !isMissing ||
-    !request.allowAutoTopicCreation ||
-    !broker.config.autoCreateTopics ||
-    permissions.sees(create, Resource.cluster, CLUSTER_NAME) ||
-    permissions.may(create, Resource.topic, known)
-  );
+  const topic = findTopic(context, requested);
+  if (topic === undefined && requested.topicId !== zeroUuid) return ErrorCode.UNKNOWN_TOPIC_ID;
+  const name = topic?.name ?? requested.name;
+  // The handler rejects a topic that has neither an id nor a name.
+  if (name === null) return ErrorCode.NONE;
+  const wouldCreate = topic === undefined && request.allowAutoTopicCreation && broker.config.autoCreateTopics;
+  const isAllowed =
+    permissions.may(describe, Resource.topic, name) &&
+    (!wouldCreate ||
+      permissions.sees(create, Resource.cluster, CLUSTER_NAME) ||
+      permissions.may(create, Resource.topic, name));
+  return isAllowed ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 }

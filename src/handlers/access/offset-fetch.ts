@@ -8,7 +8,7 @@ import {
 import { Operation, Resource } from '../../security/authorizer/actions';
 import type { RequestContext } from '../handler';
 import { each } from './each';
-import { all, changed, type Guard, onGroup } from './guard';
+import { all, changed, errorFor, type Guard, onGroup } from './guard';
 import { topicPermission } from './topic-need';
 
 type Response = InputOf<typeof OffsetFetchResponse>;
@@ -43,25 +43,20 @@ interface Split {
 function split(topics: RequestedTopics, context: RequestContext): Split {
   if (topics === null) return { allowed: null, refused: [] };
   const required = topicPermission(describe, 10)(null, context);
-  const isAllowed = (topic: NonNullable<RequestedTopics>[number]): boolean => {
-    const needed = required(topic);
-    return needed === null || context.permissions.may(...needed);
-  };
-  const allowed = topics.filter(isAllowed);
-  const allowedSet = new Set(allowed);
-  const refused = topics
-    .filter((topic) => !allowedSet.has(topic))
-    .map(({ name, partitionIndexes, topicId }) => ({
-      name,
-      topicId,
-      partitions: partitionIndexes.map((partitionIndex) => ({
-        partitionIndex,
-        committedOffset: -1,
-        committedLeaderEpoch: -1,
-        metadata: '',
-        errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-      })),
+  const codes = topics.map((topic) => errorFor(context, required(topic)));
+  const allowed = topics.filter((_, at) => codes[at] === ErrorCode.NONE);
+  const refused = topics.flatMap(({ name, partitionIndexes, topicId }, at) => {
+    const errorCode = codes[at]!;
+    if (errorCode === ErrorCode.NONE) return [];
+    const partitions = partitionIndexes.map((partitionIndex) => ({
+      partitionIndex,
+      committedOffset: -1,
+      committedLeaderEpoch: -1,
+      metadata: '',
+      errorCode,
     }));
+    return { name, topicId, partitions };
+  });
   return { allowed, refused };
 }
 

@@ -1,5 +1,5 @@
 /** Authorization of Produce, on the topics and on the transactional id. */
-import type { ProduceRequest } from '../../../protocol';
+import { ErrorCode, type ProduceRequest } from '../../../protocol';
 import { Operation, Resource } from '../../security/authorizer/actions';
 import { transactionalBatches } from '../transactional-produce';
 import { each } from './each';
@@ -23,8 +23,19 @@ const ofTransaction = whole((request: ProduceRequest) =>
     : [write, Resource.transactionalId, request.transactionalId],
 );
 
+/** The producer retries these batches, and its later ones must not overtake them once this broker knows the topic. */
+const notingUnknownTopics: Guard<ProduceRequest> = (handler) => ({
+  ...handler,
+  errorResponse(request, errorCode, context) {
+    if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID)
+      context.broker.rejectedBatches.rejectedAll(request, errorCode);
+    return handler.errorResponse(request, errorCode, context);
+  },
+});
+
 export const produceGuard = all(
   toldByClosing,
   ofTransaction,
   each('topicData', 'responses', topicPermission(write, 13)),
+  notingUnknownTopics,
 );

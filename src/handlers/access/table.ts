@@ -2,11 +2,17 @@
  * The permissions that each API requires, as in Kafka. All checks are here, except in handlers that must
  * first resolve their resources (Fetch and topic listings). An API without an entry is denied.
  */
-import { ErrorCode, type FindCoordinatorRequest, type OffsetDeleteRequest } from '../../../protocol';
+import {
+  type CreatePartitionsRequest,
+  ErrorCode,
+  type FindCoordinatorRequest,
+  type OffsetDeleteRequest,
+} from '../../../protocol';
 import { ResourceType } from '../../config/config-entry';
 import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
 import type { Handler } from '../handler';
 import { consumerGroupDescribeGuard, consumerGroupHeartbeatGuard } from './consumer-groups';
+import { withCurrentTopics } from './current-topics';
 import { each } from './each';
 import { inWords } from './error-messages';
 import {
@@ -90,6 +96,20 @@ const eachConfig = (responses: string, operation: number): Guard =>
     return [operation, Resource.cluster, CLUSTER_NAME];
   });
 
+const alterSettings = all(
+  withCurrentTopics(alterConfigs, ({ resources }: { readonly resources: readonly Configured[] }) =>
+    resources.flatMap(({ resourceName: name, resourceType }) =>
+      resourceType === ResourceType.topic ? { name } : [],
+    ),
+  ),
+  eachConfig('responses', alterConfigs),
+);
+
+const createPartitions = all(
+  withCurrentTopics(alter, ({ topics }: CreatePartitionsRequest) => topics),
+  each('topics', 'results', topicPermission(alter)),
+);
+
 /** Reports a denied topic in its partitions' error codes, whereas the handler would fail the whole request. */
 const byPartition: Guard<OffsetDeleteRequest> = (handler) => ({
   ...handler,
@@ -142,18 +162,18 @@ export const guards: Readonly<Record<number, Guard>> = {
   30: onCluster(alter),
   31: onCluster(alter),
   32: eachConfig('results', describeConfigs),
-  33: eachConfig('responses', alterConfigs),
+  33: alterSettings,
   34: onCluster(alter),
   35: onCluster(describe),
   36: open,
-  37: each('topics', 'results', topicPermission(alter)),
+  37: createPartitions,
   38: open,
   39: open,
   40: open,
   41: open,
   42: eachGroup('groupsNames', 'results', Operation.delete),
   43: onCluster(alter),
-  44: eachConfig('responses', alterConfigs),
+  44: alterSettings,
   45: onCluster(alter),
   46: onCluster(describe),
   47: offsetDelete,

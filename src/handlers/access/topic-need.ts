@@ -1,10 +1,11 @@
+import { ErrorCode } from '../../../protocol';
 import { Resource } from '../../security/authorizer/actions';
 import type { RequestContext } from '../handler';
 import { findTopic, type TopicReference } from '../topics';
 import type { RequiredPermission } from './guard';
 
 /**
- * An unknown topic id needs no permission: it reveals nothing, and the handler reports it as unknown.
+ * An unknown topic id cannot be authorized, so it never reaches the handler.
  *
  * @param idsSince  The first version of the request that has ids instead of names.
  */
@@ -16,5 +17,5 @@ export const topicPermission =
       context.header.apiVersion >= idsSince
         ? findTopic(context, reference)?.name
         : (reference.name ?? reference.topic ?? '');
-    return name === undefined ? null : [operation, Resource.topic, name];
+    return name === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : [operation, Resource.topic, name];
   };

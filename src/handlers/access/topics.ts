@@ -12,6 +12,8 @@ import {
 import { unknownTopic } from '../../metadata/controller/deletions';
 import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
 import type { RequestContext } from '../handler';
+import { findTopic } from '../topics';
+import { withCurrentTopics } from './current-topics';
 import { each } from './each';
 import { all, answering, changed, type Guard } from './guard';
 
@@ -58,7 +60,7 @@ interface Named {
 }
 
 /** A client that may not see a topic does not learn its name from its id, nor whether it exists. */
-export const deleteTopicsGuard: Guard<DeleteTopicsRequest, Deleted> = (handler) => ({
+const mayDelete: Guard<DeleteTopicsRequest, Deleted> = (handler) => ({
   ...handler,
   handle(request, context) {
     if (context.permissions.sees(Operation.delete, Resource.cluster, CLUSTER_NAME))
@@ -81,19 +83,24 @@ export const deleteTopicsGuard: Guard<DeleteTopicsRequest, Deleted> = (handler) 
   },
 });
 
-/** The controller may know a topic that this broker lacks, and would delete it without a check of its own. */
-function refusalOf(
-  { name, topicId }: Named,
-  { broker, permissions }: RequestContext,
-): Deleted['responses'][number] | null {
-  const { topicsById, topicsByName } = broker.metadata.image;
+export const deleteTopicsGuard = all(
+  withCurrentTopics(Operation.delete, ({ topicNames, topics }: DeleteTopicsRequest) => [
+    ...topicNames.map((name) => ({ name })),
+    ...topics,
+  ]),
+  mayDelete,
+);
+
+function refusalOf({ name, topicId }: Named, context: RequestContext): Deleted['responses'][number] | null {
+  const { permissions } = context;
   const isById = topicId !== zeroUuid;
   // Both or neither: the handler rejects the topic.
   if ((name !== null) === isById) return null;
-  const known = name ?? topicsById.get(topicId)?.name;
+  const topic = findTopic(context, { name, topicId });
+  const known = name ?? topic?.name;
   if (known === undefined) return unknownTopic({ name, topicId });
   const isSeen = permissions.may(describe, Resource.topic, known);
-  if (isSeen && !topicsByName.has(known))
+  if (isSeen && topic === undefined)
     return permissions.sees(Operation.delete, Resource.topic, known) ? null : unknownTopic({ name, topicId });
   if (isSeen && permissions.may(Operation.delete, Resource.topic, known)) return null;
   return { name: isById && !isSeen ? null : known, topicId, ...notAllowed };

@@ -10,6 +10,7 @@ import {
 import { isInternalTopicName } from '../../metadata/topic-names';
 import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
 import type { RequestContext } from '../handler';
+import { findTopic } from '../topics';
 import { each } from './each';
 import { all, answering, checking, errorFor, type Guard } from './guard';
 
@@ -43,10 +44,9 @@ export const addPartitionsGuard: Guard<AddPartitionsToTxnRequest, Added> = (hand
     const topics = isFromBroker ? [] : request.v3AndBelowTopics;
     const denied = new Set(topics.map(({ name }) => name).filter((name) => !mayWrite(name, context)));
     if (denied.size === 0) return handler.handle(request, context);
-    const { topicsByName } = context.broker.metadata.image;
     const codeOf = (name: string, partition: number): ErrorCode => {
       if (denied.has(name)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-      const isThere = topicsByName.get(name)?.partitions[partition] !== undefined;
+      const isThere = findTopic(context, { name })?.partitions[partition] !== undefined;
       return isThere ? ErrorCode.OPERATION_NOT_ATTEMPTED : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     };
     const resultsByTopicV3AndBelow: TopicResults = topics.map(({ name, partitions }) => ({

@@ -17,6 +17,7 @@ import type { MetadataRecord } from '../records';
 import { checkSchemasConfigs } from '../schemas-topic';
 import { checkTopicName } from '../topic-names';
 import type { AlteredResource, MetadataImage, Result } from '../types';
+import { checkedTopic } from './checked-topic';
 import { checkMirroredTopic, mirrorLevelRecords, planMirror } from './mirrors';
 import { checkTopicValidation } from './schema-validation';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
@@ -119,7 +120,8 @@ function planChanges(
   const isNamedLater = NAMED_LATER.has(type);
   const wrong = checkShape(resource) ?? (isNamedLater ? null : wrongName);
   if (wrong !== null) return wrong;
-  const before = configsOf(image, type, name);
+  const isMissing = type === ResourceType.topic && checkedTopic(image, name, resource) === undefined;
+  const before = isMissing ? new Map<string, string>() : configsOf(image, type, name);
   const after = new Map(replacesAll ? [] : before);
   for (const change of changes) {
     const value = valueAfter(type, change, before.get(change.name));
@@ -130,7 +132,7 @@ function planChanges(
   if (wrongName !== null) return wrongName;
   const problem = check(after);
   if (problem !== null) return problem;
-  if (type === ResourceType.topic && !image.topicsByName.has(name)) {
+  if (isMissing) {
     return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`);
   }
   const unsafe =

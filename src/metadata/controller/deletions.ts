@@ -4,11 +4,12 @@ import { ErrorCode, zeroUuid } from '../../../protocol';
 import type { MutationOrigin } from '../../quotas/client-quotas';
 import type { MetadataRecord } from '../records';
 import { isProtectedSchemasTopic, schemasTopicMessage } from '../schemas-topic';
-import type { DeletedTopic } from '../types';
+import type { CheckedTopic, DeletedTopic } from '../types';
+import { checkedTopic } from './checked-topic';
 import { charged } from './mutations';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
-export interface DoomedTopic {
+export interface DoomedTopic extends CheckedTopic {
   readonly name: string | null;
   /** Zero UUID if the topic was requested by name. */
   readonly topicId: string;
@@ -89,8 +90,9 @@ export function unknownTopic(doomed: DoomedTopic): DeletedTopic {
     : failed(doomed, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No topic is named '${doomed.name}'.`);
 }
 
-function find(state: ControllerState, { name, topicId }: DoomedTopic) {
-  return name === null ? state.image.topicsById.get(topicId) : state.image.topicsByName.get(name);
+function find(state: ControllerState, doomed: DoomedTopic) {
+  const { name, topicId } = doomed;
+  return name === null ? state.image.topicsById.get(topicId) : checkedTopic(state.image, name, doomed);
 }
 
 /** The result for a topic that was requested both by name and by id contains both. */
@@ -108,6 +110,6 @@ function keyOf(state: ControllerState, doomed: DoomedTopic): string {
   return find(state, doomed)?.id ?? `${doomed.name ?? ''}\u0000${doomed.topicId}`;
 }
 
-function failed(doomed: DoomedTopic, errorCode: ErrorCode, errorMessage: string): DeletedTopic {
-  return { ...doomed, errorCode, errorMessage };
+function failed({ name, topicId }: DoomedTopic, errorCode: ErrorCode, errorMessage: string): DeletedTopic {
+  return { name, topicId, errorCode, errorMessage };
 }

@@ -10,6 +10,7 @@ import { checkSchemasPartitions } from '../schemas-topic';
 import { targetOf } from '../transitions';
 import type { GrownTopic, Result, TopicImage } from '../types';
 import { checkReplicas } from './assignments';
+import { checkedTopic } from './checked-topic';
 import { checkMirroredPartitions } from './mirrors';
 import { charged } from './mutations';
 import { canPlace, placeable, placeElectable, tooFewBrokers } from './placement';
@@ -48,7 +49,7 @@ export function createPartitions(
     if (counts.get(grown.name) !== 1) {
       return refused(ErrorCode.INVALID_REQUEST, 'The request names this topic more than once.');
     }
-    const topic = state.image.topicsByName.get(grown.name);
+    const topic = checkedTopic(state.image, grown.name, grown);
     if (topic === undefined) return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: null };
     const wrong =
       checkCount(topic, grown) ??

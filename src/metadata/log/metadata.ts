@@ -382,7 +382,6 @@ export class BrokerMetadata implements Metadata {
     this.#change(replicaReports, { reports }, timeoutMs, done);
   }
 
-  /** `done(true)` when this broker has all metadata that was committed before this call. */
   catchUp(timeoutMs: number, done: (isNewest: boolean) => void): void {
     // Fencing an unknown broker changes nothing, and controllers of every release respond to it.
     this.#change(brokerFencing, { brokerId: -1, incarnation: '' }, timeoutMs, ({ why }) =>

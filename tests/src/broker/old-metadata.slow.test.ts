@@ -1,5 +1,7 @@
 /** Broker 1 leads and coordinates everything, but has no link to the controller, node 9. */
 import {
+  AlterConfigsRequest,
+  AlterConfigsResponse,
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
   CreateAclsRequest,
@@ -16,6 +18,9 @@ import {
   ElectLeadersResponse,
   ErrorCode,
   errorName,
+  IncrementalAlterConfigsRequest,
+  IncrementalAlterConfigsResponse,
+  OffsetCommitRequest,
   OffsetFetchRequest,
   OffsetFetchResponse,
   ProduceRequest,
@@ -30,6 +35,7 @@ import { Operation, Resource } from '../../../src/security/authorizer/actions';
 import { brokerFamilies } from '../../../src/services/admin/metrics/broker-metrics';
 import { expositionOf } from '../../../src/services/admin/metrics/exposition';
 import type { SimulatedMachine } from '../../sim/host';
+import { Lifetime } from '../../sim/scheduler';
 import { ClusterWorld } from '../../support/cluster-world';
 import { alterConfigs } from '../../support/configs';
 import { restoreSnapshot, takeSnapshot } from '../../support/disk-snapshots';
@@ -188,14 +194,20 @@ test('a partition that appears while its request waits for the coordinator takes
 
 describe('a topic that is new to the broker', () => {
   const [ALLOW, DENY, LITERAL] = [3, 2, 3];
+  const authorizer = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  };
 
   /** Everyone may do everything, except for `operation` on the topic u and on the cluster. */
-  async function denying(operation: number): Promise<LaggingCluster> {
-    const authorizer = {
-      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-      'allow.everyone.if.no.acl.found': 'true',
-    };
-    const cluster = await LaggingCluster.with(authorizer, {}, [3]);
+  async function denying(operation: number, coordinatorIds = [3]): Promise<LaggingCluster> {
+    const cluster = await LaggingCluster.with(authorizer, {}, coordinatorIds);
+    await deny(cluster, operation);
+    await cluster.pass(1_000);
+    return cluster;
+  }
+
+  async function deny(cluster: LaggingCluster, operation: number): Promise<void> {
     const everyone = { resourcePatternType: LITERAL, principal: 'User:*', host: '*' };
     const creations = [
       { ...everyone, resourceType: Resource.topic, resourceName: 'u' },
@@ -206,8 +218,6 @@ describe('a topic that is new to the broker', () => {
     ]);
     const { results } = await cluster.request(2, CreateAclsRequest, CreateAclsResponse, 3, { creations });
     expect(results.map(({ errorCode }) => errorCode)).toEqual([0, 0, 0, 0]);
-    await cluster.pass(1_000);
-    return cluster;
   }
 
   const idOf = (cluster: LaggingCluster, name: string): string | undefined =>
@@ -227,6 +237,114 @@ describe('a topic that is new to the broker', () => {
     await cluster.heal();
     const { responses } = decodeReply(DeleteTopicsResponse, 6, client.frames[0]!);
     expect([errorName(responses[0]!.errorCode), idOf(cluster, 'u')]).toEqual([error, topicId]);
+  });
+
+  const timeoutMs = 30_000;
+  const settings = { resourceType: ResourceType.topic, resourceName: 'u' };
+  const configs = [{ name: 'retention.ms', value: '1', configOperation: 0 }];
+  const alteration = { resources: [{ ...settings, configs }], validateOnly: false };
+  const growth = { topics: [{ name: 'u', count: 2, assignments: null }], timeoutMs, validateOnly: false };
+
+  /** Each sends a change of the topic u to broker 1, and returns the result for the topic. */
+  describe.each<[string, number, (broker: SimulatedBroker) => Promise<{ errorCode: number } | undefined>]>([
+    [
+      'DeleteTopics',
+      Operation.delete,
+      async ({ request }) =>
+        (await request(DeleteTopicsRequest, DeleteTopicsResponse, 5, { topicNames: ['u'], timeoutMs }))
+          .responses[0],
+    ],
+    [
+      'CreatePartitions',
+      Operation.alter,
+      async ({ request }) =>
+        (await request(CreatePartitionsRequest, CreatePartitionsResponse, 3, growth)).results[0],
+    ],
+    [
+      'AlterConfigs',
+      Operation.alterConfigs,
+      async ({ request }) =>
+        (await request(AlterConfigsRequest, AlterConfigsResponse, 2, alteration)).responses[0],
+    ],
+    [
+      'IncrementalAlterConfigs',
+      Operation.alterConfigs,
+      async ({ request }) =>
+        (await request(IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1, alteration))
+          .responses[0],
+    ],
+  ])('%s', (_api, operation, change) => {
+    test.each([
+      ['changes it for a client that has the permission', 'none', false, 'NONE'],
+      ['uses the ACLs that came with it', 'none', true, 'TOPIC_AUTHORIZATION_FAILED'],
+      ['does not take it for its predecessor', 'deleted', true, 'UNKNOWN_TOPIC_OR_PARTITION'],
+    ])('%s', async (_name, predecessor, isDenied, error) => {
+      const cluster = await LaggingCluster.with(authorizer, {}, [3]);
+      if (predecessor === 'deleted') await cluster.create('u', [2]);
+      await cluster.miss(async () => {
+        if (predecessor === 'deleted') await cluster.delete('u');
+        if (isDenied) await deny(cluster, operation);
+        await cluster.create('u', [2]);
+      });
+      const topic = () => cluster.broker(2).services.metadata.image.topicsByName.get('u');
+      const before = topic();
+      cluster.world.scheduler.after(50, new Lifetime(), () => cluster.world.network.heal());
+      const result = await change(cluster.at(1));
+      await cluster.pass(1_000);
+      expect([errorName(result!.errorCode), topic() === before]).toEqual([error, isDenied]);
+    });
+  });
+
+  test('has no offsets for a client without permission if it appears while OffsetFetch waits', async () => {
+    const cluster = await denying(Operation.describe, [1, 2, 3]);
+    await cluster.create('t', [1]);
+    await cluster.miss(() => cluster.create('u', [2]));
+    const asking = (name: string) => [{ topicId: idOf(cluster, name)!, partitionIndexes: [0] }];
+    const [committer, client] = [await cluster.at(1).connect(), await cluster.at(1).connect()];
+    // The first group has a commit that waits for the other replicas, and the second group waits for the first.
+    for (const nodeId of [2, 3])
+      cluster.node(nodeId).machine.disk.faults.stuckUntilMs = cluster.world.scheduler.nowMs + 3_000;
+    const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }];
+    committer.send(OffsetCommitRequest, 8, {
+      groupId: 'g',
+      memberId: '',
+      topics: [{ name: 't', partitions }],
+    });
+    await cluster.pass(5);
+    const groups = [
+      { groupId: 'g', topics: asking('t') },
+      { groupId: 'h', topics: asking('u') },
+    ];
+    client.send(OffsetFetchRequest, 10, { groups, requireStable: false });
+    await cluster.pass(20);
+    expect([committer.frames.length, client.frames.length]).toEqual([0, 0]);
+    await cluster.heal();
+    const { topics } = decodeReply(OffsetFetchResponse, 10, client.frames[0]!).groups[1]!;
+    expect(errorName(topics[0]!.partitions[0]!.errorCode)).toBe('UNKNOWN_TOPIC_ID');
+  });
+
+  test('takes no batch of a producer before the first one, whose topic id the guard did not know', async () => {
+    const cluster = await denying(Operation.delete);
+    const assignments = [{ partitionIndex: 0, brokerIds: [1] }];
+    const topics = [{ name: 'u', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
+    await cluster.miss(() =>
+      cluster.request(2, CreateTopicsRequest, CreateTopicsResponse, 7, { topics, timeoutMs: 300 }),
+    );
+    const send = async (baseSequence: number): Promise<string> => {
+      const records = batch(['a'], { producerId: 5, producerEpoch: 0, baseSequence });
+      const topicData = [{ topicId: idOf(cluster, 'u')!, partitionData: [{ index: 0, records }] }];
+      const { responses } = await cluster.request(1, ProduceRequest, ProduceResponse, 13, {
+        transactionalId: null,
+        acks: -1,
+        timeoutMs,
+        topicData,
+      });
+      return errorName(responses[0]!.partitionResponses[0]!.errorCode);
+    };
+    expect(await send(0)).toBe('UNKNOWN_TOPIC_ID');
+    await cluster.heal();
+    expect(await send(1)).not.toBe('NONE');
+    expect([await send(0), await send(1)]).toEqual(['NONE', 'NONE']);
   });
 
   test('takes no record without permission if it appears while the request waits', async () => {

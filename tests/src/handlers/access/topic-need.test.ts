@@ -1,3 +1,4 @@
+import { ErrorCode } from '../../../../protocol';
 import { topicPermission } from '../../../../src/handlers/access/topic-need';
 import type { RequestContext } from '../../../../src/handlers/handler';
 import { startSimulatedBroker } from '../../../support/simulated-broker';
@@ -19,6 +20,6 @@ test('a topic is authorized by its name, and from the first version with ids by 
   );
   expect([{ topicId }, { topicId: '00000000-0000-4000-8000-00000000beef' }].map(inVersion(10))).toEqual([
     [READ, TOPIC, 't'],
-    null,
+    ErrorCode.UNKNOWN_TOPIC_ID,
   ]);
 });
