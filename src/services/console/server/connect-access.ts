@@ -2,6 +2,7 @@
 import { isConfigTopic, READ_MEMORY_BYTES } from '../../../client/cdc/connect-topics';
 import { type ConnectOptions, STATE_BYTES } from '../../../client/cdc/connectors';
 import { uuidText } from '../../../client/cluster';
+import type { TopicImage } from '../../../metadata/types';
 import { Operation, Resource } from '../../../security/authorizer/actions';
 import { brokerCaller } from '../../../security/principal';
 import { CONSOLE_CLIENT_ID } from '../../../telemetry/reports';
@@ -65,12 +66,16 @@ export const controlDenial = (context: Context): Denial =>
 
 /** Either Alter on the cluster or the permission to delete a connector is enough to pause, resume and restart it. */
 export async function demandControl(context: Context): Promise<void> {
-  if (clusterDenial(context, 'Alter') !== null && mayEdit(context, await allConfigTopics(context)))
-    await demandOwnWorker(context);
+  const examined = topicsOf(context);
+  if (
+    clusterDenial(context, 'Alter') !== null &&
+    mayEdit(context, await configTopicsAmong(examined, context))
+  )
+    await demandOwnWorker(examined, context);
   else demandOnCluster(context, 'Alter');
 }
 
-async function allConfigTopics(context: Context): Promise<string[]> {
+async function configTopicsAmong(topics: readonly TopicImage[], context: Context): Promise<string[]> {
   const { timeoutMs } = context.cluster;
   const cluster = clientFor(context.broker, brokerCaller, { clientId: CONSOLE_CLIENT_ID, timeoutMs });
   const search = {
@@ -80,7 +85,7 @@ async function allConfigTopics(context: Context): Promise<string[]> {
   const names: string[] = [];
   try {
     // Without session keys, the config topic is empty until the first connector is created.
-    for (const topic of topicsOf(context))
+    for (const topic of topics)
       if ((await isConfigTopic(cluster, topic, search)) ?? /config/i.test(topic.name)) names.push(topic.name);
     return names;
   } finally {
@@ -94,21 +99,31 @@ async function allConfigTopics(context: Context): Promise<string[]> {
  * finds all of them with its own permissions, and the user must be allowed to read and write each.
  */
 export async function demandConfigAccess(context: Context): Promise<void> {
-  const topics = await allConfigTopics(context);
-  const denial = denialOn(context, topics, true);
-  if (denial !== null) throw new ConsoleError('forbidden', denial);
-  if (topics.length === 0)
+  const examined = topicsOf(context);
+  if ((await demandAccessAmong(examined, context)) === 0)
     throw new ConsoleError(
       'conflict',
       urlDenial(context) ??
         'No config topic of Connect was found, so your permissions on it cannot be checked',
     );
-  await demandOwnWorker(context);
+  await demandOwnWorker(examined, context);
+}
+
+/** Returns the number of config topics. */
+async function demandAccessAmong(topics: readonly TopicImage[], context: Context): Promise<number> {
+  const names = await configTopicsAmong(topics, context);
+  const denial = denialOn(context, names, true);
+  if (denial !== null) throw new ConsoleError('forbidden', denial);
+  return names.length;
 }
 
 /** Permissions on this cluster's topics say nothing about the Connect of another one. */
-async function demandOwnWorker(context: Context): Promise<void> {
+async function demandOwnWorker(examined: readonly TopicImage[], context: Context): Promise<void> {
   const worker = await callConnect<{ kafka_cluster_id: string }>(context, 'GET', '/');
   if (worker?.kafka_cluster_id !== context.broker.clusterId)
     throw new ConsoleError('conflict', `${URL_KEY} names no Connect worker of this Kafka cluster`);
+  // The worker may have started, and created its config topic, since the others were examined.
+  const known = new Set(examined.map(({ id }) => id));
+  const created = topicsOf(context).filter(({ id }) => !known.has(id));
+  if (created.length > 0) await demandAccessAmong(created, context);
 }

@@ -25,10 +25,12 @@ let broker: Broker;
 let client: RouteClient;
 let responses: Record<string, object>;
 let writes: unknown[];
+let beforeResponse: (() => Promise<void>) | null = null;
 
 const connect = createServer(async (request, response) => {
   const [route, body] = [`${request.method} ${request.url}`, await text(request)];
   if (!(route in responses)) writes.push(route, body && JSON.parse(body));
+  await beforeResponse?.();
   response.end(JSON.stringify(responses[route] ?? {}));
 });
 
@@ -38,21 +40,34 @@ async function send(action: string, settings: object | string, user = 'root') {
   return JSON.parse((await client.send(user, { route: `${CONSOLE}connector/${action}`, body })).text);
 }
 
+async function createConfigTopic(topic: string): Promise<void> {
+  await client.asRoot(`${CONSOLE}topic/create`, { topic, configs: { 'cleanup.policy': 'compact' } });
+  await client.asRoot(`${CONSOLE}produce`, {
+    topic,
+    lines: JSON.stringify({ key: 'connector-c', value: '{"properties":{}}' }),
+  });
+}
+
+const allow = (user: string, name: string) =>
+  client.asRoot(`${CONSOLE}acl/add`, {
+    resourceType: 'TOPIC',
+    name,
+    patternType: 'LITERAL',
+    principal: `User:${user}`,
+    host: '*',
+    permission: 'ALLOW',
+    operations: ['ALL'],
+  });
+
 beforeAll(async () => {
   await once(connect.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(connect.address() as AddressInfo).port}`;
   broker = await Broker.start({
     adminPort: 0,
-    config: { ...securedWith(['guest']), 'console.connect.url': url },
+    config: { ...securedWith(['guest', 'team']), 'console.connect.url': url },
   });
   client = new RouteClient(portsOf(broker));
-  for (const topic of ['own', 'pipelines']) {
-    await client.asRoot(`${CONSOLE}topic/create`, { topic, configs: { 'cleanup.policy': 'compact' } });
-    await client.asRoot(`${CONSOLE}produce`, {
-      topic,
-      lines: JSON.stringify({ key: 'connector-c', value: '{"properties":{}}' }),
-    });
-  }
+  for (const topic of ['own', 'pipelines']) await createConfigTopic(topic);
 });
 
 beforeEach(async () => {
@@ -72,17 +87,20 @@ afterAll(async () => {
 });
 
 test('permissions on a topic that only looks like the config topic are not enough', async () => {
-  await client.asRoot(`${CONSOLE}acl/add`, {
-    resourceType: 'TOPIC',
-    name: 'own',
-    patternType: 'LITERAL',
-    principal: 'User:guest',
-    host: '*',
-    permission: 'ALLOW',
-    operations: ['ALL'],
-  });
+  await allow('guest', 'own');
   expect((await send('create', STORED, 'guest')).error.message).toContain('every config topic');
   expect(writes).toEqual([]);
+});
+
+test('a config topic counts if it appears while the request waits for the worker', async () => {
+  for (const topic of ['own', 'pipelines']) await allow('team', topic);
+  beforeResponse = () => {
+    beforeResponse = null;
+    return createConfigTopic('late');
+  };
+  const { error } = await send('create', STORED, 'team');
+  await client.asRoot(`${CONSOLE}topic/delete`, { topic: 'late', confirm: 'late' });
+  expect([error?.message, writes]).toEqual([expect.stringContaining('every config topic'), []]);
 });
 
 test.each([
