@@ -149,6 +149,21 @@ export const bans: readonly Ban[] = [
     good: ['findTopic(context, { name })'],
   },
   {
+    name: 'alias',
+    instead: 'use `authorizedSubject`, and work with its result: an alias can change during any wait',
+    pattern: /\bresolveAlias\b|\.alias\b/g,
+    where: ['src/services/'],
+    // The last two only list aliases or check records against them, and do not wait in between.
+    except: [
+      'src/services/registry/subject-names.ts',
+      'src/services/registry/state/',
+      'src/services/registry/api/ids.ts',
+      'src/services/registry/validation/subjects.ts',
+    ],
+    bad: ['register(resolveAlias(state, name));', 'state.config(name)?.alias'],
+    good: ["call.subject('register')", 'const aliases = 1;'],
+  },
+  {
     name: 'process',
     instead: 'only main.ts reads the environment and ends the process',
     pattern: /\bprocess\.(?:env|argv|exit|on|once|cwd)\b/g,

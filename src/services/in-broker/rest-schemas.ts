@@ -2,9 +2,8 @@
 import type { RegistryAccess, RegistryAction } from '../registry/access';
 import type { OnRejected, Schemas } from '../registry/schemas';
 import { RegistryError, RegistryErrorCode } from '../registry/state/errors';
-import { normalizeSubject } from '../registry/state/names';
-import { resolveAlias } from '../registry/state/scopes';
 import type { StoredSchema, SubjectVersion } from '../registry/state/types';
+import { authorizedSubject, schemaWithId } from '../registry/subject-names';
 import { schemasNamed } from '../registry/validation/subjects';
 import type { RestSchema, RestSchemas, RestSchemaVersion } from '../rest/context';
 
@@ -13,24 +12,21 @@ export function restSchemasOf(
   access: RegistryAccess,
   onRejected?: OnRejected,
 ): RestSchemas {
-  /** Returns the subject, or the target of its alias. The caller needs the permission for both. */
-  const demand = (action: RegistryAction, name: string): string => {
-    const named = normalizeSubject(name);
-    const target = resolveAlias(registry.state, named);
-    for (const subject of new Set([named, target])) {
+  const demand = (action: RegistryAction, name: string): string =>
+    authorizedSubject(registry.state, name, (subject) => {
       if (!access.may(action, subject))
         throw new RegistryError(RegistryErrorCode.FORBIDDEN, `No permission to ${action} subject ${subject}`);
-    }
-    return target;
-  };
+    });
   const versionsOf = ({ context, id }: StoredSchema): readonly SubjectVersion[] =>
     registry.state.versionsById(context, id);
-  const readable = async (schema: StoredSchema | null): Promise<RestSchema | null> => {
+  const isReadable = (schema: StoredSchema | null): boolean =>
+    schema !== null && versionsOf(schema).some(({ subject }) => access.sees('read', subject));
+  const readable = async (find: () => StoredSchema | null): Promise<RestSchema | null> => {
+    // The schema, or the caller's version of it, may have been registered through another broker a moment ago.
+    if (!isReadable(find())) await registry.catchUp();
+    const schema = find();
     if (schema === null) return null;
-    const isReadable = (): boolean => versionsOf(schema).some(({ subject }) => access.sees('read', subject));
-    // The caller's subject may have been registered through another broker a moment ago.
-    if (!isReadable()) await registry.catchUp();
-    if (!isReadable())
+    if (!isReadable(schema))
       throw new RegistryError(RegistryErrorCode.FORBIDDEN, `No permission to read schema ${schema.id}`);
     return { id: schema.id, guid: schema.guid, parsed: await registry.parse(schema) };
   };
@@ -53,13 +49,11 @@ export function restSchemasOf(
         .flatMap(versionsOf)
         .map(({ subject }) => subject);
     },
-    byId: async (id, subject) => readable(await registry.byId(id, subject)),
-    byGuid: async (guid) => readable(await registry.byGuid(guid)),
+    byId: (id, subject) => readable(() => schemaWithId(registry.state, id, subject)),
+    byGuid: (guid) => readable(() => registry.findGuid(guid)[0] ?? null),
     async version(subject, version) {
-      demand('read', subject);
-      const found = await registry.version(subject, version);
-      // Again, because the look-up may have learned of an alias.
-      demand('read', found?.subject ?? subject);
+      await registry.catchUp();
+      const found = registry.findVersion(demand('read', subject), version);
       return found && parsedVersion(found);
     },
     async versionOf(subject, id) {
@@ -69,10 +63,10 @@ export function restSchemasOf(
           .findLast(({ isDeleted, schema }) => schema.id === id && !isDeleted)?.version ?? null;
       return find() ?? registry.catchUp().then(find);
     },
-    async register(subject, schemaType, schema) {
+    async register(name, schemaType, schema) {
       // For the aliases. Without a writer, `register` still finds a schema that is known.
       await registry.catchUp().catch(() => {});
-      demand('register', subject);
+      const subject = demand('register', name);
       return parsedVersion(await registry.register(subject, { schema, schemaType }, { onRejected }));
     },
   };

@@ -2,7 +2,7 @@
 import type { Registry } from '../registry/registry';
 import type { SchemaInput } from '../registry/schemas';
 import { RegistryError } from '../registry/state/errors';
-import { normalizeSubject } from '../registry/state/names';
+import { authorizedSubject } from '../registry/subject-names';
 
 export interface SchemaSeed extends SchemaInput {
   readonly subject: string;
@@ -30,7 +30,7 @@ export async function seedSchemas(
     // A version can be deleted only after those that refer to it.
     for (const seed of seeds.filter(({ isDeleted }) => isDeleted).reverse()) {
       where = seed.where;
-      const live = await registry.version(seed.subject, seed.version!);
+      const live = registry.findVersion(subjectOf(registry, seed.subject), seed.version!);
       if (live === null || live.schema.id !== seed.id) continue;
       const { subject, version } = live;
       await registry.write({ kind: 'delete-version', subject, version, isPermanent: false });
@@ -42,15 +42,19 @@ export async function seedSchemas(
   }
 }
 
+/** Seed data needs no permission. */
+const subjectOf = ({ state }: Registry, name: string): string => authorizedSubject(state, name, () => {});
+
 /** Returns whether the version is new. @throws RegistryError, IdConflict */
 async function registerIfMissing(
   registry: Registry,
-  { isDeleted, subject, where: _where, ...input }: SchemaSeed,
+  { isDeleted, subject: name, where: _where, ...input }: SchemaSeed,
 ): Promise<boolean> {
   await registry.catchUp();
+  const subject = subjectOf(registry, name);
   const { id, version } = input;
   if (id === undefined || version === undefined) return registerUnlessFound(registry, subject, input);
-  const stored = registry.state.version(normalizeSubject(subject), version);
+  const stored = registry.state.version(subject, version);
   const hasOtherSchema = stored !== null && stored.schema.id !== id;
   if (hasOtherSchema) return registerUnlessFound(registry, subject, input);
   // Registering it again would undo its deletion.

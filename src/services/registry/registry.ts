@@ -1,4 +1,4 @@
-/** The registry's operations over a store. The routes add HTTP and permissions. */
+/** The registry's operations over a store. The routes add HTTP, aliases and permissions. */
 import { LimitError, SchemaError } from '../../schema/errors';
 import type { PrintStyle, SchemaSource, SchemaType } from '../../schema/format';
 import type { SchemaLoader } from '../../schema/formats/loader';
@@ -15,15 +15,7 @@ import type { WriteCommand, WriteResult } from './state/commands';
 import { checkRuleSet, readRuleSet } from './state/content';
 import { invalidSchema, RegistryError, RegistryErrorCode } from './state/errors';
 import { normalizeGuid } from './state/guid';
-import {
-  checkSubject,
-  contextOf,
-  DEFAULT_CONTEXT,
-  normalizeSubject,
-  qualify,
-  splitSubject,
-} from './state/names';
-import { resolveAlias } from './state/scopes';
+import { checkSubject } from './state/names';
 import type { StoredSchema, SubjectVersion } from './state/types';
 import type { RegistryView } from './state/view';
 import type { SchemaStore } from './store';
@@ -105,56 +97,13 @@ export class Registry implements Schemas {
     return result;
   }
 
-  /** The subject itself, and for one without a context its namesakes in the other contexts. */
-  *namesakes(subject: string): Iterable<string> {
-    yield subject;
-    if (contextOf(subject) !== DEFAULT_CONTEXT) return;
-    for (const context of this.state.contexts()) {
-      if (context !== DEFAULT_CONTEXT) yield qualify(context, subject);
-    }
-  }
-
-  /** Reads the local state. A subject selects the context in which it has this id. */
-  findId(id: number, subject: string): StoredSchema | null {
-    const { state } = this;
-    const { context, name } = splitSubject(subject);
-    if (name === '') return state.schemaById(context, id);
-    for (const each of this.namesakes(subject)) {
-      const holder = state.versionsById(contextOf(each), id).find((version) => version.subject === each);
-      if (holder !== undefined) return holder.schema;
-    }
-    return context === DEFAULT_CONTEXT ? state.schemaById(context, id) : null;
-  }
-
-  /** Reads the local state. Sorted by context. */
   findGuid(guid: string): readonly StoredSchema[] {
     const schemas = this.state.schemasByGuid(normalizeGuid(guid) ?? '');
     return schemas.toSorted((a, b) => Number(a.context > b.context) - Number(a.context < b.context));
   }
 
-  #resolve(subject: string): string {
-    return resolveAlias(this.state, normalizeSubject(subject));
-  }
-
-  async #hitOrCatchUp<T>(find: () => T | null): Promise<T | null> {
-    const found = find();
-    if (found !== null) return found;
-    await this.catchUp();
-    return find();
-  }
-
-  byId(id: number, subject = ''): Promise<StoredSchema | null> {
-    return this.#hitOrCatchUp(() => this.findId(id, this.#resolve(subject)));
-  }
-
-  byGuid(guid: string): Promise<StoredSchema | null> {
-    return this.#hitOrCatchUp(() => this.findGuid(guid)[0] ?? null);
-  }
-
-  async version(subject: string, version: number | 'latest'): Promise<SubjectVersion | null> {
-    await this.catchUp();
-    const name = this.#resolve(subject);
-    const found = version === 'latest' ? this.state.latest(name) : this.state.version(name, version);
+  findVersion(subject: string, version: number | 'latest'): SubjectVersion | null {
+    const found = version === 'latest' ? this.state.latest(subject) : this.state.version(subject, version);
     return found?.isDeleted ? null : found;
   }
 
@@ -162,7 +111,7 @@ export class Registry implements Schemas {
     return new Work(this.runOnWorker, this.loader);
   }
 
-  /** Works on the local state, and takes the subject as it is. */
+  /** Works on the local state. */
   submit(subject: string, input: SchemaInput, options: RegisterOptions, work = this.newWork()): Submission {
     const services = { state: this.state, settings: this.settings, matcher: this.#matcher, work };
     return new Submission(services, subject, input, options);
@@ -174,7 +123,7 @@ export class Registry implements Schemas {
     options: RegisterOptions = {},
   ): Promise<SubjectVersion | null> {
     await this.catchUp();
-    const match: Match | null = await this.submit(this.#resolve(subject), input, options).lookUp(false);
+    const match: Match | null = await this.submit(subject, input, options).lookUp(false);
     return match?.version ?? null;
   }
 
@@ -187,14 +136,14 @@ export class Registry implements Schemas {
       await this.catchUp();
     } catch (error) {
       // Producers register their schema when they start, and need no writer for one that is known.
-      const known = await this.submit(this.#resolve(subject), input, options).findRegistered();
+      const known = await this.submit(subject, input, options).findRegistered();
       if (known === null) throw error;
       return known;
     }
-    return this.registerAs(this.#resolve(subject), input, options);
+    return this.registerAs(subject, input, options);
   }
 
-  /** As `register`, for a caller that has caught up and resolved the subject's alias. */
+  /** As `register`, for a caller that has caught up. */
   async registerAs(subject: string, input: SchemaInput, options: RegisterOptions): Promise<SubjectVersion> {
     checkRuleSet(readRuleSet(input.ruleSet));
     checkSubject(subject, 'schema');

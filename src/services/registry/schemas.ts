@@ -28,19 +28,18 @@ export interface RegisterOptions {
 }
 
 /**
- * No method checks permissions. A null result is current: the method has caught up with the writer. All methods
- * may throw a RegistryError; one with a status of 500 is worth a retry.
+ * No method checks permissions or follows an alias: subjects come from `authorizedSubject`. All methods may throw a
+ * RegistryError; one with a status of 500 is worth a retry.
  */
 export interface Schemas {
   /** The committed state, for callers that cannot wait. After a miss, call `catchUp` and look again. */
   readonly state: RegistryView;
   catchUp(): Promise<void>;
-  /** @param subject  Selects the context. */
-  byId(id: number, subject?: string): Promise<StoredSchema | null>;
-  byGuid(guid: string): Promise<StoredSchema | null>;
-  /** Omits soft-deleted versions. */
-  version(subject: string, version: number | 'latest'): Promise<SubjectVersion | null>;
-  /** The live version of the subject that has this content. */
+  /** Reads `state`. Sorted by context. */
+  findGuid(guid: string): readonly StoredSchema[];
+  /** Reads `state`, and omits soft-deleted versions. */
+  findVersion(subject: string, version: number | 'latest'): SubjectVersion | null;
+  /** Catches up, and returns the live version of the subject that has this content. */
   lookUp(subject: string, input: SchemaInput, options?: RegisterOptions): Promise<SubjectVersion | null>;
   /** Returns the existing version if the subject has this content. */
   register(subject: string, input: SchemaInput, options?: RegisterOptions): Promise<SubjectVersion>;

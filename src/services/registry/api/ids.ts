@@ -9,6 +9,7 @@ import { parseInt32, unlessEmpty } from '../state/fields';
 import { splitSubject } from '../state/names';
 import { resolveAlias } from '../state/scopes';
 import type { StoredSchema, SubjectVersion } from '../state/types';
+import { schemaWithId } from '../subject-names';
 import { contentJson, formatted, renderingOf, statusJson, versionJson } from './bodies';
 import { prefixFilter, SCHEMAS_PAGE_MAX } from './subjects';
 
@@ -18,11 +19,11 @@ const holdersOf = (call: Call, { context, id }: StoredSchema) => call.state.vers
 function findId(call: Call): SubjectVersion {
   const id = parseInt32(call.params.id!);
   if (id === null) throw new RegistryError(RegistryErrorCode.NOT_FOUND, 'A schema id is a 32-bit integer');
-  const subject = resolveAlias(call.state, call.qualify(call.text('subject') ?? ''));
-  const schema = call.registry.findId(id, subject);
+  const subject = call.qualify(call.text('subject') ?? '');
+  const schema = schemaWithId(call.state, id, subject);
   if (schema === null) throw schemaNotFound(id);
   const holders = holdersOf(call, schema);
-  const { name } = splitSubject(subject);
+  const { name } = splitSubject(resolveAlias(call.state, subject));
   const own = name === '' ? undefined : holders.findLast((each) => splitSubject(each.subject).name === name);
   return own !== undefined && call.access.sees('read', own.subject)
     ? own

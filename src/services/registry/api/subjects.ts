@@ -13,6 +13,7 @@ import {
 import { parseInt32 } from '../state/fields';
 import { ALL_CONTEXTS, splitSubject } from '../state/names';
 import type { SubjectVersion } from '../state/types';
+import { namesakes } from '../subject-names';
 import { contentJson, formatted, readSchemaInput, renderingOf, versionJson } from './bodies';
 
 export const SCHEMAS_PAGE_MAX = 1000;
@@ -83,7 +84,7 @@ function findVersion(call: Call, includesDeleted: boolean): SubjectVersion {
   const version = versionParam(call);
   // The latest version is unknown while the writer is unreachable.
   if (version === -1 && call.writerError !== null) throw call.writerError;
-  for (const name of call.registry.namesakes(subject)) {
+  for (const name of namesakes(call.state, subject)) {
     const found = version === -1 ? call.state.latest(name) : call.state.version(name, version);
     if (found === null || (found.isDeleted && !includesDeleted)) continue;
     if (name === subject || call.access.sees('read', name)) return found;
@@ -160,7 +161,7 @@ export async function lookUp(call: Call): Promise<unknown> {
   authorizeReferences(call, subject, input);
   const deleted = call.flag('deleted');
   const work = registry.newWork();
-  for (const name of registry.namesakes(subject)) {
+  for (const name of namesakes(call.state, subject)) {
     const isOwn = name === subject;
     if (!isOwn && (call.state.versions(name).length === 0 || !call.access.sees('read', name))) continue;
     try {

@@ -9,12 +9,10 @@ const INLINE_SIZE_BYTES_MAX = 192 * 1024;
 /** The schema in a larger body is parsed in another turn of the event loop. */
 const SAME_TURN_SIZE_BYTES_MAX = 16 * 1024;
 
-async function decode(
-  { registry, request }: Call,
-  isJson: boolean,
-  denial: Error | null = null,
-): Promise<unknown> {
+async function decode(call: Call, isJson: boolean, denial: Error | null = null): Promise<unknown> {
+  const { registry, request } = call;
   const body = await request.body(denial);
+  call.requireAgain();
   if (body.length <= INLINE_SIZE_BYTES_MAX) {
     const value = decodeBody({ body, isJson });
     if (body.length > SAME_TURN_SIZE_BYTES_MAX) await registry.loader.nextTurn();

@@ -5,8 +5,8 @@ import type { Registry } from '../registry';
 import { RegistryError, RegistryErrorCode } from '../state/errors';
 import { parseInt32 } from '../state/fields';
 import { normalizeSubject, referencedSubject } from '../state/names';
-import { resolveAlias } from '../state/scopes';
 import type { RegistryView } from '../state/view';
+import { authorizedSubject } from '../subject-names';
 import type { ApiRequest } from './messages';
 
 /** An item of a list, which refers to the registry's own strings. */
@@ -63,6 +63,7 @@ export class Call {
   writerError: unknown = null;
   readonly access: RegistryAccess;
   readonly params: Target['params'];
+  readonly #required: (readonly [RegistryAction, string | null])[] = [];
 
   constructor(
     readonly registry: Registry,
@@ -124,14 +125,20 @@ export class Call {
 
   /** The subject of the path, or the target of its alias. The caller needs the permission for both. */
   subject(action: RegistryAction, name = this.params.subject!): string {
-    const named = this.qualify(name);
-    this.require(action, named);
-    const subject = resolveAlias(this.state, named);
-    if (subject !== named) this.require(action, subject);
-    return subject;
+    return authorizedSubject(this.state, this.qualify(name), (subject) => this.require(action, subject));
   }
 
   require(action: RegistryAction, subject: string | null): void {
+    this.#check(action, subject);
+    this.#required.push([action, subject]);
+  }
+
+  /** For the end of a wait that the client controls, during which the subject may have passed to another owner. */
+  requireAgain(): void {
+    for (const [action, subject] of this.#required) this.#check(action, subject);
+  }
+
+  #check(action: RegistryAction, subject: string | null): void {
     if (!this.access.may(action, subject))
       throw forbidden(this.access, action, subject === null ? 'the registry' : `subject '${subject}'`);
   }

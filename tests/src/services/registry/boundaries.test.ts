@@ -25,6 +25,7 @@ import {
 } from '../../../../src/services/registry/state/records';
 import { RECORD_SIZE_BYTES_MAX } from '../../../../src/services/registry/state/register';
 import type { SchemaContent } from '../../../../src/services/registry/state/types';
+import { schemaWithId } from '../../../../src/services/registry/subject-names';
 import { costlySchema } from '../../../support/costly-schema';
 import { MemoryStore, NOW_MS, recordOf, TestRegistry } from './support/memory-store';
 import { record } from './support/scenario';
@@ -204,7 +205,7 @@ describe('matching', () => {
       const { registry } = new TestRegistry(
         [...order].flatMap((name) => [1, 2].map((id) => stored(`:.${name}:s`, id, id))),
       );
-      const found = registry.findGuid(registry.findId(1, ':.a:')!.guid.toUpperCase());
+      const found = registry.findGuid(schemaWithId(registry.state, 1, ':.a:')!.guid.toUpperCase());
       expect(found.map(({ context, id }) => context + id).join('')).toBe('.a1.a2.b1.b2.c1.c2');
     },
   );
@@ -261,7 +262,7 @@ describe('work', () => {
     [-1, false],
   ])('a cache with %i spare bytes keeps a parsed schema: %s', async (spare, keeps) => {
     const { registry, store } = new TestRegistry([stored('a', 1, 1)]);
-    const schema = registry.findId(1, '')!;
+    const schema = schemaWithId(registry.state, 1, '')!;
     const small = new Registry({
       ...registry,
       store,
@@ -277,16 +278,18 @@ describe('work', () => {
       stored('b', 1, 2, { references: [reference('r')] }),
     ]);
     for (const id of [1, 2])
-      await expect(registry.parse(registry.findId(id, '')!)).rejects.toMatchObject({ errorCode: 42201 });
+      await expect(registry.parse(schemaWithId(registry.state, id, '')!)).rejects.toMatchObject({
+        errorCode: 42201,
+      });
     store.state.apply(stored('r', 1, 3, { schema: record('R', {}) }), 2);
-    expect(await registry.parse(registry.findId(2, '')!)).toBe(
-      registry.parsedIfCached(registry.findId(2, '')!),
+    expect(await registry.parse(schemaWithId(registry.state, 2, '')!)).toBe(
+      registry.parsedIfCached(schemaWithId(registry.state, 2, '')!),
     );
   });
 
   test('a stored schema is printed in each format and searched without the rules for new ones', async () => {
     const { registry } = new TestRegistry([stored('a', 1, 1, LAX)]);
-    const schema = registry.findId(1, '')!;
+    const schema = schemaWithId(registry.state, 1, '')!;
     expect(await registry.print(schema, 'serialized')).toMatch(/^[\w+/=]+$/);
     expect(await registry.print(schema, 'ignore_extensions')).toContain('message A {\n');
     expect(await registry.findTags(schema, ['PII'])).toEqual([]);

@@ -1,4 +1,8 @@
 // The conditions of the registry's state and operations that requests do not show.
+
+import { restSchemasOf } from '../../../../src/services/in-broker/rest-schemas';
+import { FULL_ACCESS } from '../../../../src/services/registry/access';
+import { createApiHandler } from '../../../../src/services/registry/api/handler';
 import { decodeBody } from '../../../../src/services/registry/body-job';
 import { BoundedCache } from '../../../../src/services/registry/cache';
 import { resolveSource } from '../../../../src/services/registry/sources';
@@ -13,6 +17,7 @@ import {
 } from '../../../../src/services/registry/state/sizes';
 import { KeySpellings } from '../../../../src/services/registry/state/spellings';
 import type { SchemaContent, SchemasRecord } from '../../../../src/services/registry/state/types';
+import { schemaWithId } from '../../../../src/services/registry/subject-names';
 import { costlySchema } from '../../../support/costly-schema';
 import { MemoryStore, recordOf, TestRegistry } from './support/memory-store';
 
@@ -354,18 +359,20 @@ describe('operations for other services', () => {
       store.log.push(...log);
       return registry;
     };
-    expect([await lagging().byId(1), await lagging().byGuid(schema.guid)]).toEqual([schema, schema]);
+    const ofApi = () => restSchemasOf(lagging(), FULL_ACCESS);
+    const { guid } = schema;
+    expect([await ofApi().byId(1, ''), await ofApi().byGuid(guid)]).toMatchObject([{ guid }, { id: 1 }]);
     for (const found of [
-      lagging().version('alias', 1),
-      lagging().version(':.:a', 'latest'),
-      lagging().lookUp('alias', INT),
-      lagging().register('alias', INT),
+      ofApi().version('alias', 1),
+      ofApi().version(':.:a', 'latest'),
+      ofApi().register('alias', 'AVRO', INT.schema),
+      lagging().lookUp('a', INT),
     ])
       expect(await found).toMatchObject({ subject: 'a', version: 1 });
     for (const missing of [
-      lagging().byGuid('x'),
-      lagging().version('a', 2),
-      lagging().version('c', 1),
+      ofApi().byGuid('x'),
+      ofApi().version('a', 2),
+      ofApi().version('c', 1),
       lagging().lookUp('c', INT),
     ])
       expect(await missing).toBeNull();
@@ -374,8 +381,30 @@ describe('operations for other services', () => {
   test('need no writer for a known schema', async () => {
     const { registry, store } = new TestRegistry([stored('a', 1, 1, INT)]);
     store.hasWriter = false;
-    expect([(await registry.register('a', INT)).schema.id, (await registry.byId(1))!.id]).toEqual([1, 1]);
+    expect([
+      (await registry.register('a', INT)).schema.id,
+      (await restSchemasOf(registry, FULL_ACCESS).byId(1, ''))!.id,
+    ]).toEqual([1, 1]);
     await expect(registry.register('b', INT)).rejects.toThrow('no leader');
+  });
+
+  test('end if the permission is withdrawn while their body arrives', async () => {
+    const { registry, store } = new TestRegistry();
+    let isAllowed = true;
+    const access = { may: () => isAllowed, sees: () => isAllowed };
+    const body = async () => {
+      isAllowed = false;
+      return Buffer.from(JSON.stringify(INT));
+    };
+    const handler = createApiHandler(registry, { clusterId: () => 'cluster' });
+    const { status } = await handler({
+      method: 'POST',
+      target: '/subjects/a/versions',
+      headers: {},
+      body,
+      access,
+    });
+    expect([status, store.log]).toEqual([403, []]);
   });
 
   test('import seeds whatever the mode and the compatibility', async () => {
@@ -387,7 +416,7 @@ describe('operations for other services', () => {
 
   test('parse a schema once, and remember that one is invalid', async () => {
     const { registry } = new TestRegistry([stored('a', 1, 1, INT), stored('a', 2, 2)]);
-    const [valid, invalid] = [registry.findId(1, '')!, registry.findId(2, '')!];
+    const [valid, invalid] = [schemaWithId(registry.state, 1, '')!, schemaWithId(registry.state, 2, '')!];
     const parsed = await Promise.all([registry.parse(valid), registry.parse(valid)]);
     expect(new Set([...parsed, await registry.parse(valid), registry.parsedIfCached(valid)]).size).toBe(1);
     await expect(registry.parse(invalid)).rejects.toMatchObject({ errorCode: 42201 });

@@ -222,7 +222,7 @@ describe('converting a record', () => {
   });
 
   test('finds a schema by its GUID', async () => {
-    const { guid } = (await registry.byId(1, 't-key'))!;
+    const { guid } = registry.state.schemaById('.', 1)!;
     expect(await printerOf('avro')({ value: hex(`01${guid.replaceAll('-', '')}0261`) })).toContain(
       '"value":"a"',
     );
