@@ -27,7 +27,6 @@ export {
 export { decodeIdentity } from './format/identity';
 export { ROW_SIZE_BYTES, rowIndex } from './format/rows';
 export { readScanPosition, type ScanPosition, writeScanPosition } from './format/scan-file';
-export { readShortenedTopicIds, writeShortenedTopicIds } from './format/size-cap-file';
 export type { Damage } from './inspect/damage';
 export {
   type InspectedJournal,

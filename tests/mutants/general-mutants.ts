@@ -191,12 +191,11 @@ export const GENERAL_MUTANTS: readonly Mutant[] = [
     simulation,
   },
   {
-    name: 'the size cap takes an archive when another leader refuses',
+    name: 'the size cap shortens a topic with its own unlimited retention',
     rule: 'committed entries stay',
     file: 'src/partition/upkeep/size-cap.ts',
-    find: '        isSpared:\n',
-    replace:
-      '        isEvictable: log.isEvictable && (isLeader || !unhelpful.has(leaderId)),\n        isSpared:\n',
+    find: "config.unlimitedRetention === 'own' && !this.options.isByAge()",
+    replace: 'false',
     simulation,
   },
   {

@@ -19,14 +19,7 @@ import { knownFloors } from '../../src/data-dir/rewind';
 import { isCordoned } from '../../src/metadata/cordoned';
 import { restoreFolder } from '../../src/migration/backup/folders';
 import { decodeLogStart, deletionRuleOf } from '../../src/partition/log/log-start';
-import {
-  EntryKind,
-  type Inspection,
-  inspectDirectory,
-  nodeDisk,
-  readScanPosition,
-  readShortenedTopicIds,
-} from '../../storage';
+import { EntryKind, type Inspection, inspectDirectory, nodeDisk, readScanPosition } from '../../storage';
 import { clusterAt, persist } from '../chaos/clients';
 import { filesOf, unpack } from '../src/broker/golden-files';
 import { startBrokerProcess } from '../support/broker-process';
@@ -222,11 +215,6 @@ describe('release 0.6.0', () => {
               entries.push(Buffer.from(item.entry.bytes));
       return entries;
     });
-
-  test('the topic that the size cap has shortened is read', async () => {
-    const disk = nodeDisk(unpacked('capped', '0.6.0'), () => 0);
-    expect(await new Promise((done) => readShortenedTopicIds(disk, done))).toEqual([await idOf('archive')]);
-  });
 
   test.each([
     ['archive', 'cap', 2],

@@ -97,7 +97,7 @@ const cappedLogOf: Retention['logOf'] = (replica, now) => ({
 });
 
 export interface HousekeepingOptions extends SizeCapOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'disk' | 'endOfTurn'>;
+  readonly host: Pick<Host, 'brokerTime' | 'endOfTurn'>;
   /** Limit on replicas that are checked in one turn of the event loop. Default: 500. */
   readonly replicasPerTurn?: number | undefined;
   /** Broker time between two checks of all replicas. */

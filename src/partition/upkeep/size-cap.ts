@@ -1,13 +1,10 @@
 /** Applies `log.total.retention.bytes`. Only a leader can move the start of a log, so a follower asks its leader. */
-import type { Disk } from '../../../storage';
 import { json, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import { type EventLogger, logEvent } from '../../telemetry/events';
-import { durationText } from '../../text/duration';
 import type { PartitionReplica } from '../replica/partition';
 import type { Moment } from './segment-age';
-import { ShortenedTopics } from './shortened-topics';
-import { type CappedLog, evictedFrom, sparedSizes, timeLeftMs } from './total-retention';
+import { type CappedLog, evictedFrom } from './total-retention';
 
 /** Asks a leader to move the starts of logs, because the sender exceeds its size cap. A leader without a cap refuses. */
 const shortenLogsCall = peerCall({
@@ -19,11 +16,6 @@ const shortenLogsCall = peerCall({
 
 const TIMEOUT_MS = 10_000;
 const NO_LEADER = -1;
-const WARNING_INTERVAL_MS = 3_600_000;
-const TOPICS_NAMED_MAX = 3;
-
-/** The other usual way to write an unlimited `retention.ms`. */
-const LONGEST_RETENTION = '9223372036854775807';
 
 /** The ids of the leaders that have refused or not responded in this check. */
 type Unhelpful = ReadonlySet<number>;
@@ -33,7 +25,6 @@ const NO_LEADERS: ReadonlySet<number> = new Set([NO_LEADER]);
 type NewStart = readonly [replica: PartitionReplica, startOffset: number];
 
 export interface SizeCapOptions {
-  readonly host: { readonly disk: Disk };
   readonly logger: EventLogger;
   /** null for a single broker. */
   readonly peers: Pick<Peers, 'onRequest' | 'request'> | null;
@@ -42,27 +33,24 @@ export interface SizeCapOptions {
   replicaOf(topicId: string, index: number): PartitionReplica | undefined;
   /** The current limit for all logs together; -1: none. */
   totalSizeBytesMax(): number;
-  /** Topics with unlimited retention do not come last. */
+  /** The cap also applies to topics with an unlimited retention of their own. */
   isByAge(): boolean;
 }
 
 export interface Retention {
   now(): Moment;
-  logOf(replica: PartitionReplica, now: Moment): Omit<CappedLog, 'isReachable' | 'isSpared'>;
+  logOf(replica: PartitionReplica, now: Moment): Omit<CappedLog, 'isReachable'>;
   moveStart(replica: PartitionReplica, startOffset: number): void;
   freeLater(replica: PartitionReplica): void;
 }
 
 export class SizeCap {
-  readonly #shortened: ShortenedTopics;
-  #warnAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   constructor(
     private readonly options: SizeCapOptions,
     private readonly retention: Retention,
   ) {
-    this.#shortened = new ShortenedTopics(options.host.disk);
     shortenLogsCall.handle(options.peers, (request, respond, { nodeId }) => {
       if (this.#sizeBytesMax < 0) return respond(false);
       const starts = request.flatMap(([topicId, index, offset]): NewStart[] => {
@@ -70,7 +58,8 @@ export class SizeCap {
         return replica !== undefined && Number.isSafeInteger(offset) ? [[replica, offset]] : [];
       });
       this.#shorten(starts, `of broker ${nodeId}`);
-      respond(true);
+      // The sender then shortens other logs in place of those that this broker exempts.
+      respond(!starts.some(([replica]) => this.#isExempt(replica)));
     });
   }
 
@@ -78,37 +67,12 @@ export class SizeCap {
     this.#isClosed = true;
   }
 
-  /** After `close`: calls `done` when the cap no longer uses the data directory. */
-  whenIdle(done: () => void): void {
-    this.#shortened.whenIdle(done);
-  }
-
-  /** Every replica learns from its log that the cap of some broker has shortened it. */
-  onShortened({ config, topicId, topicName: topic }: PartitionReplica): void {
-    if (this.#isClosed || config.unlimitedRetention !== 'own') return;
-    this.#shortened.add(topicId, config.retentionMs, () => {
-      if (this.options.isByAge()) return;
-      const other = config.retentionMs < 0 ? LONGEST_RETENTION : '-1';
-      const message =
-        `Topic ${topic} has lost its protection from log.total.retention.bytes, because the cap had to shorten it: its oldest ` +
-        'records now go like those of any other topic. To restore the protection, make room under the cap, and give the topic ' +
-        `another unlimited retention: pyralog topic alter ${topic} --set retention.ms=${other}`;
-      logEvent(this.options.logger, 'warn', { kind: 'retention', topic }, message);
-    });
-  }
-
   hasWork(): boolean {
     return this.#newStarts(NO_LEADERS).length > 0;
   }
 
   apply(): void {
-    if (this.#sizeBytesMax < 0) return;
-    this.#shortened.whenRead(() => {
-      for (const { config, topicId } of this.options.replicas())
-        this.#shortened.forgetIfChanged(topicId, config.retentionMs);
-      this.#warnOfSpared();
-      this.#apply(NO_LEADERS);
-    });
+    this.#apply(NO_LEADERS);
   }
 
   #apply(unhelpful: Unhelpful): void {
@@ -135,16 +99,19 @@ export class SizeCap {
     return this.#isClosed ? -1 : this.options.totalSizeBytesMax();
   }
 
+  /** Applications keep their state in such topics. */
+  #isExempt({ config }: PartitionReplica): boolean {
+    return config.unlimitedRetention === 'own' && !this.options.isByAge();
+  }
+
   #logs(unhelpful: Unhelpful, now: Moment): (CappedLog & { readonly replica: PartitionReplica })[] {
-    const isByAge = this.options.isByAge();
     return Array.from(this.options.replicas(), (replica) => {
       const log = this.retention.logOf(replica, now);
-      const { config, isLeader, isQuarantined, isReady, leaderId, topicId } = replica;
+      const { isLeader, isQuarantined, isReady, leaderId } = replica;
       return {
         ...log,
         replica,
-        isSpared:
-          !isByAge && log.unlimitedRetention === 'own' && !this.#shortened.has(topicId, config.retentionMs),
+        isEvictable: log.isEvictable && !this.#isExempt(replica),
         isReachable: isLeader ? isReady : !isQuarantined && !unhelpful.has(leaderId),
       };
     });
@@ -157,35 +124,11 @@ export class SizeCap {
     return Array.from(starts, ([{ replica }, offset]) => [replica, offset]);
   }
 
-  #warnOfSpared(): void {
-    const [capBytes, now] = [this.#sizeBytesMax, this.retention.now()];
-    if (capBytes <= 0 || now.elapsedMs < this.#warnAtMs) return;
-    const logs = this.#logs(NO_LEADERS, now);
-    const spared = sparedSizes(logs);
-    const sparedBytes = spared.reduce((sum, [, sizeBytes]) => sum + sizeBytes, 0);
-    if (sparedBytes <= capBytes / 2) return;
-    this.#warnAtMs = now.elapsedMs + WARNING_INTERVAL_MS;
-    const names = spared.slice(0, TOPICS_NAMED_MAX).map(([topic]) => topic);
-    const leftMs = timeLeftMs(logs, capBytes, now);
-    const outcome =
-      leftMs === null
-        ? ''
-        : ` That leaves the other topics room for about ${durationText(leftMs)} of records.`;
-    logEvent(
-      this.options.logger,
-      'warn',
-      { kind: 'retention' },
-      `Topics with unlimited retention take more than half of log.total.retention.bytes: ${sparedBytes} of ${capBytes} bytes, ` +
-        `most of them in ${names.join(', ')}. The cap deletes their records last.${outcome} ` +
-        'Raise the cap. Only if these topics may lose records too, set log.total.retention.order=age to delete the oldest records first.',
-    );
-  }
-
   /** Skips the logs that this broker does not lead. */
   #shorten(starts: readonly NewStart[], whichLimit: string): void {
     const named = new Set<string>();
     for (const [replica, offset] of starts) {
-      if (!replica.isLeader || !replica.isReady) continue;
+      if (!replica.isLeader || !replica.isReady || this.#isExempt(replica)) continue;
       const log = this.retention.logOf(replica, this.retention.now());
       if (!log.isEvictable || offset <= replica.log.startOffset || offset > log.highWatermark) continue;
       this.retention.moveStart(replica, offset);

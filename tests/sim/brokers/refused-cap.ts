@@ -43,7 +43,7 @@ export const capOneBroker: Episode = async (scene, nodes) => {
   if (!isReady || ledHere().length > 0) return;
   scene.begin('cap of one broker', `node ${host.nodeId}`);
   await configure(scene, host, host, {
-    [SIZE_CAP_KEY]: String(sizeOfLogs(host) - Math.floor(sizeBytes / 2)),
+    [SIZE_CAP_KEY]: String(Math.floor(sizeBytes / 2)),
     'log.total.retention.order': 'unlimited-last',
   });
   await scene.pause(CHECKS_MS);

@@ -215,7 +215,7 @@ test('with log.total.retention.bytes the oldest segments of all topics are delet
 });
 
 test.each(['-1', '9223372036854775807'])(
-  'the size cap takes a topic with retention.ms=%s last, and names each',
+  'the size cap ignores a topic with retention.ms=%s unless it goes by age, and names each',
   async (ms) => {
     await createTopic(broker, 't', { configs: { ...smallSegments, 'retention.ms': ms } });
     await createTopic(broker, 'u', { configs: smallSegments });
@@ -226,7 +226,12 @@ test.each(['-1', '9223372036854775807'])(
       const events = broker.broker.services.events.all().filter(({ kind }) => kind === 'size-cap');
       return events.map(({ level, topic }) => `${level} ${topic}`);
     };
-    expect(await eventsWith(10)).toEqual(['info u']);
+    expect(await eventsWith(8)).toEqual([]);
+    expect(await eventsWith(0)).toEqual(['info u']);
+    await alterConfigs(broker, 4, '', {
+      'log.total.retention.bytes': '-1',
+      'log.total.retention.order': 'age',
+    });
     expect(await eventsWith(6)).toEqual(['warn t', 'info u']);
     index = 7;
     expect([await startOf('t'), await startOf('u')]).toEqual([3, 6]);
@@ -252,21 +257,8 @@ describe('an archive with unlimited retention under a size cap of 12 batches', (
     await alterConfigs(broker, 4, '', cap);
   });
 
-  test('goes by age once the cap has had to shorten it, also after a restart', async () => {
-    expect(await startsAfter('a'.repeat(13))).toEqual([3, 0]);
-    broker = await broker.restart('power');
-    expect(await startsAfter('oooo')).toEqual([6, 0]);
-  });
-
-  test('stays spared after DeleteRecords, and a warning says what that costs', async () => {
-    expect(await startsAfter('a'.repeat(11))).toEqual([0, 0]);
-    await deleteUpTo('a', 3);
-    await pass(hourMs);
-    expect(await startsAfter('oooo')).toEqual([3, 3]);
-    await pass(hourMs);
-    expect(broker.lines.at(-1)).toMatch(
-      /more than half .* most of them in a\. .* room for about \d+ hours of records/,
-    );
+  test('neither loses records nor displaces those of other topics', async () => {
+    expect(await startsAfter(`${'a'.repeat(13)}oooo`)).toEqual([0, 0]);
   });
 
   test('goes by age from the start with log.total.retention.order=age', async () => {
@@ -276,7 +268,7 @@ describe('an archive with unlimited retention under a size cap of 12 batches', (
 });
 
 test('the size cap does not count what retention deletes in the same check', async () => {
-  await createTopic(broker, 't', { configs: { ...smallSegments, 'retention.ms': '-1' } });
+  await createTopic(broker, 't', { configs: { ...smallSegments, 'retention.ms': String(dayMs) } });
   await createTopic(broker, 'u', { configs: { 'retention.ms': '1' } });
   for (const name of 'tttttttuuuuuuu') await produceOne(name);
   await alterConfigs(broker, 4, '', { 'log.total.retention.bytes': String(10 * valueSizeBytes) });

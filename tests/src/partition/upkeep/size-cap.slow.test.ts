@@ -1,12 +1,7 @@
 import { json, peerCall } from '../../../../src/cluster/peer-message';
-import { ResourceType } from '../../../../src/config/config-entry';
 import { ownedMemory } from '../../../../src/partition/types';
-import { readShortenedTopicIds } from '../../../../storage';
 import { ClusterWorld } from '../../../support/cluster-world';
-import { alterConfigs } from '../../../support/configs';
 import { textBatch } from '../../../support/fixtures';
-import type { SimulatedBroker } from '../../../support/simulated-broker';
-import { produceTo } from '../../../support/topics';
 
 const batch = () => textBatch(`k=${'x'.repeat(600_000)}`);
 const CHECK_MS = 5_000;
@@ -15,6 +10,7 @@ const CHECK_MS = 5_000;
 async function start(
   batchesByBroker: readonly (number | null)[],
   ofEvents = { name: 'cleanup.policy', value: 'delete' },
+  byAgeIds: readonly number[] = [],
 ) {
   const cluster = new ClusterWorld({
     config: {
@@ -26,7 +22,10 @@ async function start(
     },
   });
   const launches = batchesByBroker.map((count, at) =>
-    cluster.launch(at + 1, { 'log.total.retention.bytes': `${count === null ? -1 : count * 601_000}` }),
+    cluster.launch(at + 1, {
+      'log.total.retention.bytes': `${count === null ? -1 : count * 601_000}`,
+      'log.total.retention.order': byAgeIds.includes(at + 1) ? 'age' : 'unlimited-last',
+    }),
   );
   await cluster.until(Promise.all(launches));
   const { metadata } = cluster.broker(1).services;
@@ -60,15 +59,19 @@ async function start(
 
 test.each([
   [
-    [6, 6, 6],
+    [4, 4, 4],
+    [0, 0],
+  ],
+  [
+    [2, 6, 6],
     [0, 2],
   ],
   [
-    [4, 4, 4],
-    [3, 1],
+    [0, 6, 6],
+    [0, 3],
   ],
   [
-    [6, null, null],
+    [2, null, null],
     [0, 0],
   ],
   [
@@ -116,45 +119,16 @@ test.each([
   30_000,
 );
 
-test('every replica remembers that the cap has shortened a topic with unlimited retention', async () => {
-  const { cluster, idOf } = await start([null, 3, null], { name: 'retention.ms', value: '-1' });
-  await cluster.pass(CHECK_MS + 1_000);
-  for (const nodeId of [1, 2, 3]) {
-    const { disk } = cluster.broker(nodeId).services.host;
-    expect(await cluster.until(new Promise((done) => readShortenedTopicIds(disk, done)))).toEqual([
-      idOf('events'),
-    ]);
-  }
-}, 30_000);
-
-test('the command in the warning restores the protection of a topic, also across a restart', async () => {
-  const { cluster, starts } = await start([4, 4, 4]);
-  const at = (nodeId: number) =>
-    ({ request: (...sent) => cluster.request(nodeId, ...sent) }) as SimulatedBroker;
-  const offeredValues = () =>
-    cluster
-      .node(1)
-      .lines.flatMap((line) => /^warn .*topic alter state --set retention\.ms=(\S+)$/.exec(line)?.[1] ?? []);
-  const writeAndCheck = async (nodeId: number, topic: string, count: number): Promise<number> => {
-    for (let left = count; left > 0; left--) await produceTo(at(nodeId), topic, batch());
+test.each([
+  ['all brokers', [1, 2, 3], [3, 3]],
+  ['a follower alone', [1], [3, 0]],
+  ['no broker', [], [0, 0]],
+])(
+  'with the order by age on %s, the cap shortens only the unlimited topics that such a broker leads',
+  async (_case, byAgeIds, expected) => {
+    const { cluster, starts } = await start([0, 0, 0], { name: 'retention.ms', value: '-1' }, byAgeIds);
     await cluster.pass(CHECK_MS + 1_000);
-    return starts()[0]!;
-  };
-  await writeAndCheck(1, 'state', 0);
-  expect([starts()[0], offeredValues()]).toEqual([3, ['9223372036854775807']]);
-
-  const settings = { 'retention.ms': offeredValues()[0]! };
-  expect(await alterConfigs(at(1), ResourceType.topic, 'state', settings)).toBe(0);
-  const restart = async (): Promise<void> => {
-    await cluster.stop(1);
-    await cluster.until(cluster.launch(1, { 'log.total.retention.bytes': `${4 * 601_000}` }));
-  };
-  await produceTo(at(1), 'state', batch());
-  await restart();
-  expect(await writeAndCheck(2, 'events', 3)).toBe(3);
-
-  await restart();
-  expect([await writeAndCheck(1, 'state', 3), offeredValues().at(-1)]).toEqual([6, '-1']);
-  await restart();
-  expect(await writeAndCheck(2, 'events', 3)).toBe(7);
-}, 30_000);
+    expect(starts()).toEqual(expected);
+  },
+  30_000,
+);

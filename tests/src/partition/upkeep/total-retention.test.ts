@@ -1,4 +1,4 @@
-import { type CappedLog, evictedFrom, timeLeftMs } from '../../../../src/partition/upkeep/total-retention';
+import { type CappedLog, evictedFrom } from '../../../../src/partition/upkeep/total-retention';
 import { SeededRandom } from '../../../sim/random';
 
 /** Segments, given by their timestamps, with ten offsets and 100 bytes each. The last one still grows. */
@@ -20,7 +20,6 @@ function log(name: string, timestamps: readonly number[], of: Partial<CappedLog>
     highWatermark,
     topic: name,
     unlimitedRetention: null,
-    isSpared: false,
     isEvictable: true,
     isReachable: true,
     ...of,
@@ -41,10 +40,15 @@ test('the oldest closed segments of all logs are deleted until the rest fits', (
   expect(starts(logs, 300)).toBe('a@10 b@20');
 });
 
-test('segments that grow, are not committed or may not be deleted stay, and count', () => {
+test('segments that grow, are not committed or may not be deleted stay', () => {
   const compacted = log('c', [1, 1, 1], { isEvictable: false });
   expect(starts([log('a', [5, 6, 7]), compacted], 0)).toBe('a@20');
   expect(starts([log('a', [5, 6, 7], { highWatermark: 15 })], 0)).toBe('a@10');
+});
+
+test('a log that may not be shortened does not count', () => {
+  const compacted = log('c', [1, 1, 1], { isEvictable: false });
+  expect([300, 299].map((limit) => starts([log('a', [5, 6, 7]), compacted], limit))).toEqual(['', 'a@10']);
 });
 
 test('a segment without timestamps is as old as its last growth', () => {
@@ -69,47 +73,15 @@ test('an empty segment does not make the later ones of its log look young', () =
   expect(starts([log('b', [50, 60]), emptied], 300)).toBe('a@20');
 });
 
-const OWN = { unlimitedRetention: 'own', isSpared: true } as const;
+const OWN = { unlimitedRetention: 'own' } as const;
 const INHERITED = { unlimitedRetention: 'inherited' } as const;
 
 function sized(one: ReturnType<typeof log>, sizeBytes: number) {
   return { ...one, segments: one.segments.map((segment) => ({ ...segment, sizeBytes })) };
 }
 
-test('topics with their own unlimited retention come last, and the largest of them first', () => {
-  const logs = [
-    log('history', [1, 1, 9], OWN),
-    log('archive', [2, 3, 4, 5, 9], OWN),
-    log('a', [8, 9], INHERITED),
-  ];
-  expect(starts(logs, 900)).toBe('a@10');
-  // The archive must be shortened, so it goes by age from then on.
-  expect(starts(logs, 700)).toBe('archive@30');
-  expect(starts(logs, 500)).toBe('archive@40 a@10');
-  expect(starts(logs, 400)).toBe('history@20 archive@40');
-});
-
-test('an unlimited topic that is no longer spared goes by age', () => {
-  const archive = log('archive', [1, 2, 3, 9], { unlimitedRetention: 'own' });
-  expect(starts([archive, log('a', [7, 8, 9])], 500)).toBe('archive@20');
-});
-
-test('a leader that is away costs a spared topic nothing, but one that refuses does', () => {
-  const logs = (of: Partial<CappedLog>) => [
-    log('archive', [1, 2, 9], OWN),
-    log('a', [5, 6, 9], of),
-    log('b', [7, 9]),
-  ];
-  expect(starts(logs({ isReachable: false }), 600)).toBe('b@10');
-  expect(starts(logs({ isEvictable: false }), 600)).toBe('archive@20');
-});
-
-test('the time left for other topics follows from their rate and the room', () => {
-  const now = { nowMs: 100, elapsedMs: 100 };
-  const archive = log('archive', [1, 2, 3, 4, 5, 6], OWN);
-  // The other topic has written 200 bytes in 50 ms.
-  expect(timeLeftMs([archive, log('a', [50, 90])], 1_000, now)).toBe(100);
-  expect(timeLeftMs([archive], 1_000, now)).toBeNull();
+test('newer segments go in place of those whose leader is away', () => {
+  expect(starts([log('a', [5, 6, 9], { isReachable: false }), log('b', [7, 9])], 400)).toBe('b@10');
 });
 
 test.each([
