@@ -1,13 +1,10 @@
 /** Checks the data directory of `pyralog start`, and corrects the command if it does not fit. */
-import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { type BrokerConfig, brokerKeys } from '../../config/broker-config';
-import { dialects, type Environment, READING_MARK } from '../../config/environment/environment';
+import { dialects, type Environment } from '../../config/environment/environment';
 import { variableFor } from '../../config/environment/variables';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
-import { hasAllVoters } from '../../config/quorum';
 import { type CheckedDirectory, checkDirectory, type Remedy } from '../../launch/directory-check';
-import { storeDirectory } from '../../launch/directory-contents';
 import type { Logger } from '../../telemetry/logger';
 import { type StartArguments, startOptions } from './arguments';
 import { logStreamOf } from './ready';
@@ -98,21 +95,3 @@ const mayBeSecret = (key: string): boolean =>
 
 const shellWord = (word: string): string =>
   /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-
-/**
- * Call once the brokers of this process have started. A node that joins others may get records of any age, so it stays
- * without the mark.
- */
-export async function markNewDirectory(
-  environment: Environment | null,
-  configs: readonly BrokerConfig[],
-): Promise<void> {
-  const { cluster, logDir } = configs[0]!;
-  const nodeIds = configs.map(({ nodeId }) => nodeId);
-  if (environment?.needsMark !== true || !hasAllVoters(cluster, nodeIds)) return;
-  const path = join(storeDirectory(logDir), READING_MARK);
-  // Without the mark, the next start keeps more records and says so.
-  await mkdir(dirname(path), { recursive: true })
-    .then(() => writeFile(path, ''))
-    .catch(() => {});
-}

@@ -35,7 +35,7 @@ import type { CodeCache } from './code-cache';
 import { tuneCollector } from './collector';
 import { readConfigs } from './configs';
 import { containerSettings, kafkaStartupMessages } from './container-env';
-import { checkDirectoryOf, markNewDirectory } from './data-directory';
+import { checkDirectoryOf } from './data-directory';
 import { checkDemo, withDemo } from './demo-options';
 import { logLevelOf } from './log-level';
 import { checkMemory } from './memory-limit';
@@ -187,11 +187,6 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
     clearTimeout(early);
     serving(started);
     if (index === 0) logger.info(memoryLine);
-    if (index === 0 && !options.memory)
-      await markNewDirectory(
-        environment,
-        all.map(({ config }) => config),
-      );
     // A script that waits for the first broker's log line must find all brokers ready.
     await othersServe;
     for (const { apis, clusterId, directory, listeners, nodeId } of started) {

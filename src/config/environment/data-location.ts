@@ -29,12 +29,12 @@ export function storedNodeId(sources: ContainerSources, directory: string): numb
 export interface Candidates {
   /** The value of `log.dirs`. */
   readonly configured: string | null;
-  /** The value of `log.dirs` for an earlier release that chose another image. */
-  readonly earlier: string | null;
+  /** The values of `log.dirs` in the spellings of all images. */
+  readonly otherwiseNamed: readonly string[];
   /** The volumes of the chosen image. */
   readonly own: readonly Volume[];
-  /** The volumes of the image that an earlier release chose, if that was another one. */
-  readonly ofEarlier: readonly Volume[] | null;
+  /** For each other image that the variables suggest, its value of `log.dirs` and its volumes. */
+  readonly rivals: readonly { readonly configured: string | null; readonly volumes: readonly Volume[] }[];
   readonly all: readonly Volume[];
   /** Earlier releases did not know the chosen image's volumes, and stored the data in the common one. */
   readonly hasUsedCommon: boolean;
@@ -48,7 +48,7 @@ export interface DataLocation {
 }
 
 export function locateData(sources: ContainerSources, candidates: Candidates): DataLocation {
-  const { configured, earlier, hasUsedCommon, nodeId, ofEarlier } = candidates;
+  const { configured, hasUsedCommon, nodeId, otherwiseNamed, rivals } = candidates;
   const fallback = sources.isVolume(COMMON) ? COMMON : WITHOUT_VOLUME;
   const own = mountedOf(sources, candidates.own);
   const known = [...candidates.own, ...candidates.all];
@@ -66,12 +66,15 @@ export function locateData(sources: ContainerSources, candidates: Candidates): D
   const usable = lasting.filter(([, directory]) => sources.canWrite?.(directory) ?? true);
   const wanted =
     configured ?? (own[0] ?? usable.find((one) => !hasOtherPurpose(sources, one)))?.[1] ?? fallback;
-  const ofEarlierRelease = ofEarlier && (earlier ?? mountedOf(sources, ofEarlier)[0]?.[1] ?? fallback);
+  const ofOtherImages = [
+    ...rivals.map((rival) => rival.configured ?? mountedOf(sources, rival.volumes)[0]?.[1] ?? fallback),
+    ...otherwiseNamed.filter((one) => isReadable(sources, one)),
+  ];
   // Where several have data, this order keeps the one that is in use.
   const searched =
     configured === null
-      ? [hasUsedCommon ? COMMON : null, own[0]?.[1] ?? fallback, ofEarlierRelease, wanted, fallback]
-      : [wanted, ofEarlierRelease];
+      ? [hasUsedCommon ? COMMON : null, own[0]?.[1] ?? fallback, ...ofOtherImages, wanted, fallback]
+      : [wanted, ...ofOtherImages];
   const isOfPeer = (path: string): boolean =>
     SHARED.test(path) && nodeId !== null && (storedNodeId(sources, path) ?? nodeId) !== nodeId;
   const inVolumes = [...mounted, ...whole].map(([, directory]) => directory);

@@ -10,14 +10,20 @@ import { createdTopics, type TopicSpecs } from './created-topics';
 import { type DataLocation, hasData, locateData, storedNodeId } from './data-location';
 import { debezium } from './debezium';
 import { emptyVariablesOf, ignoredVariables } from './ignored-variables';
-import { type DialectName, dialectOf, earlierDialectOf, suitsDebezium, suitsTwoImages } from './image-choice';
-import { retentionToKeep, withLongerRetention } from './longer-retention';
+import { type DialectName, dialectOf, rivalsOf, suitsDebezium } from './image-choice';
+import { withLongerRetention } from './longer-retention';
 import { withSecurityVariables } from './security-variables';
 import { expectedId, otherBrokers } from './several-brokers';
 import { defaultRoleOf, nodeIdIn, unusedVariables, withDebeziumVariables } from './single-image-variables';
 import { withStagedUsers } from './staged-users';
 import { LOGIN_FILE, loginFileOf } from './users';
-import { type ContainerSources, type Dialect, type ImageSettings, variableFor } from './variables';
+import {
+  type ContainerSources,
+  type Dialect,
+  type ImageSettings,
+  settingsOf,
+  variableFor,
+} from './variables';
 import { wurstmeister } from './wurstmeister';
 
 export const dialects = { apache, confluent, bitnami, wurstmeister, debezium } as const satisfies Record<
@@ -25,19 +31,13 @@ export const dialects = { apache, confluent, bitnami, wurstmeister, debezium } a
   Dialect
 >;
 
-export const isDialect = (name: string): name is DialectName => Object.hasOwn(dialects, name);
+const PREFIXES: readonly string[] = [apache.prefix, bitnami.prefix];
 
-/**
- * An empty file in a store whose cluster was founded with today's reading of its variables. It has no records that an
- * earlier reading would keep. Earlier releases ignore the hidden files of this folder.
- */
-export const READING_MARK = 'states/.variables-0.6';
+export const isDialect = (name: string): name is DialectName => Object.hasOwn(dialects, name);
 
 export interface Environment extends ImageSettings {
   readonly dialect: DialectName;
   readonly topics: TopicSpecs | null;
-  /** The directory is new. See `READING_MARK`. */
-  readonly needsMark: boolean;
   /** See `BrokerConfigInput`. */
   readonly emptyVariables: ReadonlyMap<string, string>;
   /**
@@ -64,23 +64,21 @@ export function readEnvironment(
   const dialect = name ?? dialectOf(sources);
   const mayBeDebezium = dialect === 'debezium' || (name === null && suitsDebezium(sources, dialect));
   const plain = readAs(dialect, sources);
-  const guessed = name === null && suitsTwoImages(sources) ? withLongerRetention(plain, sources) : plain;
+  const rivals = (name === null ? rivalsOf(sources, dialect) : []).map((rival) =>
+    readAs(rival, { ...sources, run: () => '' }),
+  );
+  const spellings = (name === null ? PREFIXES : []).map((prefix) => settingsOf(sources.variables, prefix));
+  const guessed = withLongerRetention(plain, [...spellings, ...rivals], dialect);
   const read = withDefaults(mayBeDebezium ? withDebeziumVariables(guessed, sources) : guessed, dialect);
-  const earlierDialect = name ?? earlierDialectOf(sources);
-  const earlier = earlierDialect === dialect ? null : readAs(earlierDialect, { ...sources, run: () => '' });
   const location =
     ownDirectory === undefined
-      ? locationOf(sources, plain, earlier, expectedId(read))
+      ? locationOf(sources, plain, rivals, spellings, expectedId(read))
       : { directory: ownDirectory, warnings: [] };
   const { directory } = location;
   // The directory of `--nodes` has one for each node.
   const isUsed = hasData(sources, directory) || hasData(sources, `${directory}/0`);
-  const image = withStoredId(read, storedNodeId(sources, directory), [plain, earlier]);
+  const image = withStoredId(read, storedNodeId(sources, directory), [plain, ...rivals]);
   const settings = new Map(image.settings);
-  const isMarked = [directory, `${directory}/0`].some(
-    (one) => sources.file(`${sources.storeOf?.(one) ?? one}/${READING_MARK}`) !== null,
-  );
-  const kept = earlier === null || isMarked ? [] : keepRetention(settings, plain, earlier, isUsed);
   if (directory !== settings.get('log.dir')) settings.set('log.dirs', directory);
   // As in all images, the id applies only to a new directory; an existing one keeps its id.
   if (isUsed) settings.delete('cluster.id');
@@ -100,7 +98,6 @@ export function readEnvironment(
     settings,
     dialect,
     topics,
-    needsMark: !isUsed,
     emptyVariables: emptyVariablesOf(sources),
     named,
     unknown: ignored.unknown,
@@ -108,7 +105,6 @@ export function readEnvironment(
       ...image.warnings,
       ...ignored.warnings,
       ...ofTopics,
-      ...kept,
       ...aboutSettings.map((line) => named(line)),
     ],
     problems: [...image.problems, ...cluster.problems.map((line) => named(line))],
@@ -138,16 +134,17 @@ function withDefaults(image: ImageSettings, dialect: DialectName): ImageSettings
 function locationOf(
   sources: ContainerSources,
   own: Reading,
-  earlier: Reading | null,
+  rivals: readonly Reading[],
+  spellings: readonly Pick<ImageSettings, 'settings'>[],
   nodeId: number | null,
 ): DataLocation {
-  const directoryOf = ({ settings }: Reading): string | null =>
+  const directoryOf = ({ settings }: Pick<ImageSettings, 'settings'>): string | null =>
     settings.get('log.dirs') ?? settings.get('log.dir') ?? null;
   return locateData(sources, {
     configured: directoryOf(own),
-    earlier: earlier && directoryOf(earlier),
+    otherwiseNamed: spellings.flatMap((one) => directoryOf(one) ?? []),
     own: dialects[own.dialect].volumes,
-    ofEarlier: earlier && dialects[earlier.dialect].volumes,
+    rivals: rivals.map((one) => ({ configured: directoryOf(one), volumes: dialects[one.dialect].volumes })),
     // The volume at /kafka/data is more specific than one at /kafka.
     all: [debezium, bitnami, wurstmeister, apache].flatMap(({ volumes }) => volumes),
     hasUsedCommon: own.dialect === 'debezium' || own.dialect === 'confluent',
@@ -159,10 +156,10 @@ function locationOf(
 function withStoredId(
   image: ImageSettings,
   storedId: number | null,
-  readings: readonly (Reading | null)[],
+  readings: readonly Reading[],
 ): ImageSettings {
   const idOf = ({ settings }: ImageSettings): number => Number(nodeIdIn(settings) ?? 1);
-  const former = readings.find((one) => one !== null && idOf(one) === storedId);
+  const former = readings.find((one) => idOf(one) === storedId);
   if (!former || idOf(image) === storedId) return image;
   const [settings, variableOf] = [new Map(image.settings), new Map(image.variableOf)];
   const variable = variableOf.get('node.id') ?? variableOf.get('broker.id');
@@ -173,29 +170,6 @@ function withStoredId(
   }
   const warning = `The broker keeps the id ${storedId} of its data directory. ${variable ?? 'The default id'} applies only to a new directory`;
   return { ...image, settings, variableOf, warnings: [...image.warnings, warning] };
-}
-
-/** Changes `settings` if the directory is in use. Returns warnings. */
-function keepRetention(
-  settings: Map<string, string>,
-  own: Reading,
-  earlier: Reading,
-  isUsed: boolean,
-): readonly string[] {
-  const changes = [...retentionToKeep(settings, earlier.settings)];
-  if (changes.length === 0) return [];
-  for (const [key, value] of isUsed ? changes : [])
-    if (value === null) settings.delete(key);
-    else settings.set(key, value);
-  const variables = changes.flatMap(([key]) =>
-    [earlier, own].flatMap((one) => one.variableOf.get(key) ?? []),
-  );
-  const values = changes.flatMap(([key, value]) => (value === null ? [] : `${key}=${value}`));
-  return [
-    `Releases before 0.6.0 took these variables for the ${earlier.dialect} image, and read ${[...new Set(variables)].join(', ') || 'the retention'} differently. ` +
-      `So that an upgrade deletes nothing, the broker uses ${values.join(', ')} ${isUsed ? 'on this existing directory' : 'from its next start if other nodes vote in its cluster'}. ` +
-      `To avoid that, remove the variables of the ${earlier.dialect} image, or pass --env ${own.dialect}`,
-  ];
 }
 
 /** Java gets the JAAS file from JVM options, which are not settings of the image. */

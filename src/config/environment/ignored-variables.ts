@@ -32,7 +32,7 @@ export function ignoredVariables(
     else if (other !== undefined && value.trim() !== image.settings.get(setting)?.trim())
       warnings.push(`${variable} is ignored, because ${other} gives the same setting another value`);
   }
-  if (image.settings.get(POLICY)?.trim() === '' && image.variableOf.has(POLICY))
+  if (variables.get(image.variableOf.get(POLICY) ?? '')?.trim() === '')
     warnings.push(
       `${image.variableOf.get(POLICY)} is empty, which turns off retention and compaction, as in Kafka`,
     );

@@ -26,15 +26,18 @@ export function dialectOf(sources: ContainerSources): DialectName {
   return hasWurstmeisterSigns(sources) ? 'wurstmeister' : apacheOrConfluent(sources);
 }
 
-/** The choice of releases before 0.6.0, which any variable could decide. Their data is where that image keeps it. */
-export function earlierDialectOf(sources: ContainerSources): DialectName {
-  const { file, variables } = sources;
-  if (hasBitnamiSigns(sources)) return 'bitnami';
-  if (file(MOUNTED_FILE) !== null) return 'apache';
-  const hasOnly = (own: string, usual: string): boolean => variables.has(own) && !variables.has(usual);
-  if (hasOnly('NODE_ROLE', 'KAFKA_PROCESS_ROLES') || hasOnly('ZOOKEEPER_CONNECT', 'KAFKA_ZOOKEEPER_CONNECT'))
-    return 'debezium';
-  return hasWurstmeisterSigns(sources) ? 'wurstmeister' : apacheOrConfluent(sources);
+/**
+ * The other images of which the file has variables. It may have been written for one of them, and the broker's data may be
+ * where that image keeps it. Bitnami's image has its own spelling for everything, so a file for it has no such rival.
+ */
+export function rivalsOf(sources: ContainerSources, chosen: DialectName): DialectName[] {
+  if (chosen === 'bitnami') return [];
+  const signs: readonly (readonly [DialectName, boolean])[] = [
+    ['bitnami', hasBitnamiSigns(sources)],
+    ['debezium', ['NODE_ROLE', 'ZOOKEEPER_CONNECT'].some((name) => sources.variables.has(name))],
+    ['wurstmeister', hasWurstmeisterSigns(sources)],
+  ];
+  return signs.flatMap(([name, hasSigns]) => (hasSigns && name !== chosen ? name : []));
 }
 
 /** Whether Debezium's image could run the file, although another one was detected. It ignores KAFKA_ZOOKEEPER_CONNECT. */
@@ -88,7 +91,7 @@ function isForAnotherImage(sources: ContainerSources): boolean {
 }
 
 /** Whether the essential settings are valid for both Bitnami's image and Confluent's, which only happens with ZooKeeper. */
-export const suitsTwoImages = (sources: ContainerSources): boolean =>
+const suitsTwoImages = (sources: ContainerSources): boolean =>
   hasVariable(sources, /^KAFKA_ZOOKEEPER_CONNECT$/) &&
   !hasVariable(sources, /^KAFKA_(?:PROCESS_ROLES|ADVERTISED_HOST_NAME)$/) &&
   sources.file(MOUNTED_FILE) === null &&

@@ -1,93 +1,64 @@
-/** The choice of the image is a guess, and has changed between releases. No record may be deleted for either reason. */
+/** The choice of the image is a guess, so no record may be deleted because of it. */
 import { brokerKeys } from '../broker-config';
-import { checkValue, listElements } from '../keys';
-import { realSettingOf } from './ignored-variables';
-import type { ContainerSources, ImageSettings } from './variables';
+import { checkValue } from '../keys';
+import {
+  defaultRetention,
+  isRetentionKey,
+  keepingMore,
+  RETENTION_TIME,
+  retentionIn,
+  retentionTimeUnitsMs,
+} from '../retention-settings';
+import type { ImageSettings } from './variables';
 
-/** Each limit with the settings that can state it, in the order of their precedence, and their units. */
-const LIMITS = {
-  'log.retention.ms': [
-    ['log.retention.ms', 1],
-    ['log.retention.minutes', 60_000],
-    ['log.retention.hours', 3_600_000],
-  ],
-  'log.retention.bytes': [['log.retention.bytes', 1]],
-} as const;
-const POLICY = 'log.cleanup.policy';
+type Reading = Pick<ImageSettings, 'settings' | 'variableOf'>;
 
-/** The other limits after which data is removed. */
-const OTHER_LIMITS = [
-  'log.total.retention.bytes',
-  'log.cleaner.delete.retention.ms',
-  'log.cleaner.min.compaction.lag.ms',
-  'offsets.retention.minutes',
-] as const;
-const CLEANER = 'log.cleaner.enable';
+const isInvalid = ([key, value]: readonly [string, string]): boolean =>
+  isRetentionKey(key) && checkValue(brokerKeys.get(key)!, value) !== null;
 
-type Settings = ReadonlyMap<string, string>;
-type Forms = readonly (readonly [key: string, unit: number])[];
-
-/** The limit, and the setting that decides it; null if the settings state none. */
-function statedLimit(
-  settings: Settings,
-  forms: Forms,
-): { readonly key: string; readonly limit: number } | null {
-  const [key, unit] = forms.find(([name]) => settings.has(name)) ?? [];
-  if (key === undefined) return null;
-  const value = Number(settings.get(key));
-  return { key, limit: value < 0 ? Number.POSITIVE_INFINITY : value * unit! };
-}
-
-/** Like `statedLimit`, for a topic with the default policy. */
-const limitIn = (settings: Settings, forms: Forms): ReturnType<typeof statedLimit> =>
-  listElements(settings.get(POLICY) ?? 'delete').includes('delete')
-    ? statedLimit(settings, forms)
-    : { key: POLICY, limit: Number.POSITIVE_INFINITY };
-
-const withDefault = (settings: Settings, key: string): Settings =>
-  new Map([[key, brokerKeys.get(key)!.defaultValue!], ...settings]);
+/** The key by which a reading states one of the settings that `retentionIn` returns. */
+const statingKey = ({ settings }: Reading, key: string): string =>
+  key === RETENTION_TIME ? [...retentionTimeUnitsMs.keys()].find((form) => settings.has(form))! : key;
 
 /**
- * The changes with which `own` removes no data that `earlier` keeps. A directory does not tell which release has used it
- * last, so the result also removes nothing that `own` keeps. A null value removes the setting.
+ * Applies each retention setting of another reading that keeps more than the chosen image's own, or than the default.
+ *
+ * @param imageName  Of the chosen image.
  */
-export function retentionToKeep(own: Settings, earlier: Settings): ReadonlyMap<string, string | null> {
-  const changes = new Map<string, string | null>();
-  for (const forms of [...Object.values(LIMITS), ...OTHER_LIMITS.map((key): Forms => [[key, 1]])]) {
-    const limitOf = (settings: Settings) => statedLimit(withDefault(settings, forms.at(-1)![0]), forms)!;
-    const { key, limit } = limitOf(earlier);
-    const text = withDefault(earlier, key).get(key)!;
-    // No release has started with an invalid value.
-    if (!(limit > limitOf(own).limit) || checkValue(brokerKeys.get(key)!, text) !== null) continue;
-    for (const [form] of forms) if (own.has(form)) changes.set(form, null);
-    changes.set(key, text);
+export function withLongerRetention(
+  image: ImageSettings,
+  others: readonly Reading[],
+  imageName: string,
+): ImageSettings {
+  // The start fails, and names the value.
+  if ([...image.settings].some(isInvalid)) return image;
+  const own = retentionIn(image.settings);
+  const [settings, variableOf] = [new Map(image.settings), new Map(image.variableOf)];
+  const warnings = new Map<string, string>();
+  for (const reading of others) {
+    const other = { ...reading, settings: new Map([...reading.settings].filter((one) => !isInvalid(one))) };
+    for (const [key, value] of retentionIn(other.settings)) {
+      const before = own.get(key) ?? defaultRetention(key);
+      const kept = keepingMore(key, before, value);
+      if (kept === before) continue;
+      own.set(key, kept);
+      settings.set(key, kept);
+      const variable = other.variableOf.get(statingKey(other, key));
+      if (variable === undefined) variableOf.delete(key);
+      else variableOf.set(key, variable);
+      warnings.set(
+        key,
+        `${variable ?? 'A mounted file of another image'} keeps more data than the ${imageName} image would, so the broker uses ${key}=${kept}. ` +
+          `To avoid that, remove it, or pass --env ${imageName}`,
+      );
+    }
   }
-  const wordsOf = (settings: Settings, key: string): readonly string[] =>
-    listElements(withDefault(settings, key).get(key)!.toLowerCase());
-  const policy = wordsOf(own, POLICY).filter((word) => wordsOf(earlier, POLICY).includes(word));
-  if (policy.length < wordsOf(own, POLICY).length) changes.set(POLICY, policy.join());
-  if (wordsOf(earlier, CLEANER).includes('false') && !wordsOf(own, CLEANER).includes('false'))
-    changes.set(CLEANER, 'false');
-  return changes;
-}
-
-/** For a file that is valid for two images: a variable that the chosen one ignores applies if it keeps records for longer. */
-export function withLongerRetention(image: ImageSettings, { variables }: ContainerSources): ImageSettings {
-  const variableOf = new Map(image.unknown.map((variable) => [realSettingOf(variable) ?? '', variable]));
-  const ignored = new Map(Array.from(variableOf, ([key, variable]) => [key, variables.get(variable) ?? '']));
-  const [settings, warnings] = [new Map(image.settings), [...image.warnings]];
-  const applied = new Set<string>();
-  for (const [name, forms] of Object.entries(LIMITS)) {
-    const own = limitIn(withDefault(settings, forms.at(-1)![0]), forms)!;
-    const other = limitIn(ignored, forms);
-    if (other === null || !(other.limit > own.limit)) continue;
-    const variable = variableOf.get(other.key)!;
-    settings.set(name, String(Number.isSafeInteger(other.limit) ? other.limit : -1));
-    if (other.key !== POLICY) applied.add(variable);
-    warnings.push(
-      `${variable} raises ${name} to ${settings.get(name)}, because the variables suit both Bitnami's image and Confluent's. ` +
-        'Choose one with --env bitnami or --env confluent',
-    );
-  }
-  return { ...image, settings, warnings, unknown: image.unknown.filter((one) => !applied.has(one)) };
+  const applied = new Set(variableOf.values());
+  return {
+    ...image,
+    settings,
+    variableOf,
+    warnings: [...image.warnings, ...warnings.values()],
+    unknown: image.unknown.filter((variable) => !applied.has(variable)),
+  };
 }

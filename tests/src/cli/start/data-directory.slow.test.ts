@@ -6,7 +6,7 @@ import { clusterCommand } from '../../../../src/cli/commands/cluster';
 import { readPlainStart } from '../../../../src/cli/start/arguments';
 import { readConfigs } from '../../../../src/cli/start/configs';
 import { containerSettings } from '../../../../src/cli/start/container-env';
-import { checkDirectoryOf, markNewDirectory } from '../../../../src/cli/start/data-directory';
+import { checkDirectoryOf } from '../../../../src/cli/start/data-directory';
 import { backUp } from '../../../../src/data-dir/backup';
 import { withDirectory } from '../../../../src/data-dir/directory';
 import { carryOut, surveyDirectory } from '../../../../src/data-dir/recover';
@@ -192,34 +192,6 @@ test('cluster recover --dry-run changes nothing, even with --yes', async () => {
   const output = await runCommand(clusterCommand, [...args, '--yes', '--dry-run']);
   expect(output).toContain('Nothing was changed');
   expect(await runCommand(clusterCommand, args)).toBe(output);
-});
-
-test.each([
-  ['founds its cluster', '1@a:9093', 'compact', 'delete'],
-  ['founds its cluster and later', '1@a:9093', undefined, 'delete'],
-  ['may join an old cluster', '1@a:9093,2@b:9093,3@c:9093', 'compact', ''],
-])('a new node that %s has a leftover variable, and is restarted', async (name, voters, atFirst, policy) => {
-  const options = readPlainStart(['--env'])!;
-  const variables = {
-    KAFKA_LOG_DIRS: at(name),
-    KAFKA_PROCESS_ROLES: 'broker,controller',
-    KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
-    KAFKA_CONTROLLER_QUORUM_VOTERS: voters,
-    KAFKA_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093',
-  };
-  const start = (leftover: string | undefined) => {
-    const all = { ...variables, KAFKA_CFG_LOG_CLEANUP_POLICY: leftover };
-    const environment = containerSettings(options, all, lineLogger());
-    return { environment, config: readConfigs(options, environment, null)[0]!.config };
-  };
-  const first = start(atFirst);
-  copy('a/b/single', name);
-  await markNewDirectory(first.environment, [first.config]);
-  expect([first, start('compact')].map(({ config }) => config.value('log.cleanup.policy'))).toEqual([
-    'delete',
-    policy,
-  ]);
-  expect((await withDirectory(at(name), verifyReport)).foreign).toEqual([]);
 });
 
 test.each<[string[], Record<string, string>, string | undefined]>([

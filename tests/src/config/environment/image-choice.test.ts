@@ -128,8 +128,7 @@ describe('a file for ZooKeeper without CFG in its essential settings', () => {
     [{ KAFKA_CFG_LOG_RETENTION_MINUTES: '2', KAFKA_LOG_RETENTION_MS: '60000' }, '120000', undefined],
     [{ KAFKA_CFG_LOG_RETENTION_BYTES: '9', KAFKA_LOG_RETENTION_BYTES: '8' }, undefined, '9'],
     [{ KAFKA_CFG_LOG_RETENTION_BYTES: '9' }, undefined, undefined],
-    [{ KAFKA_CFG_LOG_CLEANUP_POLICY: 'compact' }, '-1', undefined],
-    [{ KAFKA_CFG_LOG_RETENTION_HOURS: '-1', ...DERIVED }, undefined, undefined],
+    [{ KAFKA_CFG_LOG_RETENTION_HOURS: '-1', ...DERIVED }, '-1', undefined],
   ])('with %j deletes nothing that either image would keep', (more, ms, bytes) => {
     const { settings } = read({ ...ONLY_PLAIN, ...more });
     expect([settings.get('log.retention.ms'), settings.get('log.retention.bytes')]).toEqual([ms, bytes]);
@@ -138,7 +137,9 @@ describe('a file for ZooKeeper without CFG in its essential settings', () => {
   test('reports a longer retention, which does not apply once the image is chosen', () => {
     const more = { ...ONLY_PLAIN, KAFKA_CFG_LOG_RETENTION_HOURS: '-1' };
     expect(read(more).warnings.filter((line) => line.includes('RETENTION'))).toEqual([
-      expect.stringMatching(/^KAFKA_CFG_LOG_RETENTION_HOURS raises log.retention.ms to -1, .* --env bitnami/),
+      expect.stringMatching(
+        /^KAFKA_CFG_LOG_RETENTION_HOURS keeps more .* log.retention.ms=-1\. .* --env confluent/,
+      ),
     ]);
     expect(read(more, 'confluent').settings.has('log.retention.ms')).toBe(false);
   });

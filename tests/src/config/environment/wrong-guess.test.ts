@@ -2,8 +2,9 @@
 import { readdirSync } from 'node:fs';
 import { loadBrokerConfig } from '../../../../src/config/broker-config';
 import { dialects, readEnvironment } from '../../../../src/config/environment/environment';
-import { type DialectName, earlierDialectOf } from '../../../../src/config/environment/image-choice';
+import type { DialectName } from '../../../../src/config/environment/image-choice';
 import type { ContainerSources } from '../../../../src/config/environment/variables';
+import { SeededRandom } from '../../../sim/random';
 import { brokersOf, containerOf, FOLDER, type Variables } from './compose-brokers';
 
 const COMMON = '/var/lib/kafka/data';
@@ -197,6 +198,23 @@ describe('the data directory', () => {
     expect([settings.get('log.dirs'), warnings.length]).toEqual([directory, Number(directory === COMMON)]);
   });
 
+  test.each(['KAFKA_LOG_DIRS', 'KAFKA_LOG_DIR', 'KAFKA_CFG_LOG_DIRS', 'KAFKA_CFG_LOG_DIR'])(
+    'is found where %s names it',
+    (name) => {
+      const found = sample.map(
+        (file) => read({ ...without(file, /LOG_DIR/), [name]: '/old' }, { data: { '/old': 1 } }).settings,
+      );
+      expect(new Set(found.map((one) => one.get('log.dirs') ?? one.get('log.dir')))).toEqual(
+        new Set(['/old']),
+      );
+    },
+  );
+
+  test("is found in the default place of a rival image, which ignores the chosen one's variable", () => {
+    const variables = { ...KRAFT, KAFKA_LOG_DIR: '/new', KAFKA_CFG_NUM_PARTITIONS: '3' };
+    expect(read(variables, { data: { [COMMON]: 1 } }).settings.get('log.dirs')).toBe(COMMON);
+  });
+
   test('is not that of another broker on the same host', () => {
     expect(read(KRAFT, { data: { '/tmp/kafka-logs': 1 } }).settings.get('log.dirs')).toBe(COMMON);
   });
@@ -226,28 +244,52 @@ describe('the retention', () => {
     ];
   }
 
-  test.each([
-    'LOG_RETENTION_HOURS=-1',
-    'LOG_RETENTION_MS=1000',
-    'LOG_RETENTION_MINUTES=99999',
-    'LOG_RETENTION_BYTES=1000',
-    'LOG_TOTAL_RETENTION_BYTES=1000',
-    'OFFSETS_RETENTION_MINUTES=1',
-    'LOG_CLEANUP_POLICY=compact',
-    'LOG_CLEANER_ENABLE=false',
-  ])('of an existing directory is not shortened by another reading of %s', (line) => {
-    const [name, value] = line.split('=');
-    const shortened = ['KAFKA_', 'KAFKA_CFG_'].flatMap((prefix) =>
-      sample.filter((file) => {
-        const variables = { ...without(file, /LOG_DIR/), [`${prefix}${name}`]: value! };
-        const sources = containerOf(variables, { data: { [COMMON]: 1 } });
-        const now = keptBy(readEnvironment(sources, null).settings);
-        const onNew = keptBy(read(variables).settings);
-        const earlier = keptBy(readEnvironment(sources, earlierDialectOf(sources)).settings);
-        return now.some((kept, at) => kept < Math.max(earlier[at]!, onNew[at]!));
-      }),
-    );
-    expect(shortened).toEqual([]);
+  const VALUES: Readonly<Record<string, readonly string[]>> = {
+    LOG_RETENTION_HOURS: ['-1', '1', '9999'],
+    LOG_RETENTION_MINUTES: ['5', '99999'],
+    LOG_RETENTION_MS: ['-1', '1000'],
+    LOG_RETENTION_BYTES: ['-1', '1000', '2000'],
+    LOG_TOTAL_RETENTION_BYTES: ['1000', '2000'],
+    OFFSETS_RETENTION_MINUTES: ['1', '99999'],
+    LOG_CLEANUP_POLICY: ['compact', 'delete', 'compact,delete'],
+    LOG_CLEANER_ENABLE: ['true', 'false'],
+  };
+
+  test('keeps what each spelling of random variables states, and what the chosen image would keep', () => {
+    const random = new SeededRandom(1);
+    for (const file of files) {
+      const names = Object.keys(VALUES).filter(() => random.between(0, 2) === 0);
+      const spellings = ['KAFKA_', 'KAFKA_CFG_'].map((prefix) =>
+        names
+          .filter(() => random.between(0, 1) === 0)
+          .map((name) => [prefix, name, random.pick(VALUES[name]!)] as const),
+      );
+      const added = Object.fromEntries(
+        spellings.flat().map(([prefix, name, value]) => [prefix + name, value]),
+      );
+      const variables = { ...without(file, /RETENTION|CLEANUP|CLEANER/), ...added };
+      const { dialect, settings } = read(variables);
+      const kept = keptBy(settings);
+      const byDefault = keptBy(new Map());
+      const ofImage = keptBy(readEnvironment(containerOf(variables, {}), dialect).settings);
+      const stated = spellings.map((some) =>
+        keptBy(new Map(some.map(([, name, value]) => [name.toLowerCase().replaceAll('_', '.'), value]))),
+      );
+      // A spelling that leaves a setting at its default states nothing.
+      const least = ofImage.map((own, at) =>
+        Math.max(own, ...stated.map((one) => (one[at] === byDefault[at] ? 0 : one[at]!))),
+      );
+      expect([added, kept.map((value, at) => value >= least[at]!)]).toEqual([added, kept.map(() => true)]);
+      if (names.length === 0) expect(kept).toEqual(byDefault);
+    }
+  });
+
+  test('keeps what the mounted file of a rival image states', () => {
+    const container = containerOf({ ...KRAFT, KAFKA_CFG_NUM_PARTITIONS: '3' }, {});
+    const file: ContainerSources['file'] = (path) =>
+      path === '/bitnami/kafka/config/server.properties' ? Buffer.from('log.retention.hours=-1') : null;
+    const { dialect, settings } = readEnvironment({ ...container, file }, null);
+    expect([dialect, settings.get('log.retention.ms')]).toEqual(['apache', '-1']);
   });
 
   test.each(['OFFSETS_RETENTION_MINUTES', 'LOG_RETENTION_MS', 'LOG_RETENTION_HOURS', 'LOG_RETENTION_BYTES'])(
@@ -267,15 +309,11 @@ describe('the retention', () => {
   test('is reported if it is kept, and follows the variables once the image is chosen', () => {
     const variables = { ...KRAFT, KAFKA_CFG_LOG_RETENTION_HOURS: '-1', KAFKA_LOG_RETENTION_MS: '5' };
     const sources = containerOf(variables, { data: { '/own': 1 } });
-    const kept = readEnvironment(sources, null, '/own');
-    expect(keptBy(kept.settings)[0]).toBe(Infinity);
-    expect(kept.warnings.at(-1)).toMatch(
-      /KAFKA_CFG_LOG_RETENTION_HOURS.* log.retention.hours=-1 on this .* --env apache$/,
+    const [guessed, chosen] = [null, 'apache' as const].map((name) => readEnvironment(sources, name, '/own'));
+    expect([guessed, chosen].map((one) => keptBy(one!.settings)[0])).toEqual([Infinity, 5]);
+    expect(guessed!.warnings[0]).toMatch(
+      /^KAFKA_CFG_LOG_RETENTION_HOURS .* log.retention.ms=-1\. .* --env apache$/,
     );
-    expect(read(variables).warnings.at(-1)).toMatch(/from its next start/);
-    expect(
-      [read(variables), readEnvironment(sources, 'apache', '/own')].map((one) => keptBy(one.settings)[0]),
-    ).toEqual([5, 5]);
   });
 });
 

@@ -1,0 +1,67 @@
+/** The broker settings that decide which data is deleted, and which of two values keeps more. */
+import { brokerKeyRows } from './broker-keys';
+import { booleanValue, integerValue, listElements } from './keys';
+
+type Settings = ReadonlyMap<string, string>;
+
+export const RETENTION_TIME = 'log.retention.ms';
+export const CLEANUP_POLICY = 'log.cleanup.policy';
+const CLEANER = 'log.cleaner.enable';
+
+/** The settings that state the retention time, in the order of their precedence, and their units. */
+export const retentionTimeUnitsMs: ReadonlyMap<string, number> = new Map([
+  [RETENTION_TIME, 1],
+  ['log.retention.minutes', 60_000],
+  ['log.retention.hours', 3_600_000],
+]);
+
+/** A negative limit means that there is none. */
+const KEYS: readonly string[] = [
+  RETENTION_TIME,
+  CLEANUP_POLICY,
+  CLEANER,
+  'log.retention.bytes',
+  'log.total.retention.bytes',
+  'log.cleaner.delete.retention.ms',
+  'log.cleaner.min.compaction.lag.ms',
+  'offsets.retention.minutes',
+];
+
+export const isRetentionKey = (name: string): boolean =>
+  KEYS.includes(name) || retentionTimeUnitsMs.has(name);
+
+/** The retention settings among valid settings. A time in any unit becomes `log.retention.ms`. */
+export function retentionIn(settings: Settings): Map<string, string> {
+  const found = new Map(KEYS.flatMap((key) => (settings.has(key) ? [[key, settings.get(key)!.trim()]] : [])));
+  const [key, unitMs = 1] = [...retentionTimeUnitsMs].find(([name]) => settings.has(name)) ?? [];
+  if (key !== undefined && key !== RETENTION_TIME)
+    found.set(RETENTION_TIME, String(Math.max(-1, integerValue(settings.get(key)!) * unitMs)));
+  return found;
+}
+
+const defaults = retentionIn(
+  new Map([
+    ['log.total.retention.bytes', '-1'],
+    ...brokerKeyRows.flatMap(([name, , value]): [string, string][] =>
+      value !== null && isRetentionKey(name) ? [[name, value]] : [],
+    ),
+  ]),
+);
+
+/** @param key  One that `retentionIn` returns. */
+export const defaultRetention = (key: string): string => defaults.get(key)!;
+
+/**
+ * The value that deletes nothing which either of the two keeps; `one` if that does. For the policies `compact` and `delete`,
+ * it is the empty policy.
+ */
+export function keepingMore(key: string, one: string, other: string): string {
+  if (key === CLEANER) return booleanValue(one) && !booleanValue(other) ? other : one;
+  if (key === CLEANUP_POLICY) {
+    const common = listElements(one).filter((policy) => listElements(other).includes(policy));
+    return common.length === listElements(one).length ? one : common.join();
+  }
+  const limitOf = (text: string): number =>
+    integerValue(text) < 0 ? Number.POSITIVE_INFINITY : integerValue(text);
+  return limitOf(other) > limitOf(one) ? other : one;
+}
