@@ -11,7 +11,7 @@ import { ResponseError } from '../../client/errors';
 import { SeedBatches } from './batches';
 import type { SeedOffset, Seeds, SeedTopic } from './seeds';
 import { SeedError } from './sources';
-import { checkTimestamps } from './timestamps';
+import { keepOldRecords } from './timestamps';
 import { TopicWriter } from './topic-writer';
 
 type Warn = (message: string) => void;
@@ -52,12 +52,9 @@ export async function applySeeds(
     await createMissing(cluster, [...wanted.values()], created);
     const writers = new Map<string, TopicWriter>();
     for (const [name, summary] of records) writers.set(name, await TopicWriter.open(cluster, name, summary));
+    for (const [name, summary] of records)
+      if (writers.get(name)!.lacksRecords) await keepOldRecords(cluster, name, summary, seeds.nowMs, warn);
     const written = await writeMissing(seeds, writers, warn, allowsGaps);
-    for (const [name, summary] of records) {
-      // Only a warning depends on this, so a failure must not undo the seeds.
-      if (writers.get(name)!.writtenCount > 0)
-        await checkTimestamps(cluster, name, summary, seeds.nowMs, warn).catch(() => {});
-    }
     return {
       topics: created.length,
       records: written,

@@ -30,6 +30,7 @@ afterEach(() => rmSync(work, { recursive: true, force: true }));
 async function withSeeds<T>(
   lines: readonly string[],
   look: (cluster: Cluster) => Promise<T>,
+  settings: Readonly<Record<string, string>> = {},
 ): Promise<[seen: T, log: string]> {
   const file = join(work, 'seeds.jsonl');
   writeFileSync(file, lines.join('\n'));
@@ -42,6 +43,7 @@ async function withSeeds<T>(
       listeners: 'PLAINTEXT://127.0.0.1:0',
       'journal.file.bytes': '1048576',
       'auto.create.topics.enable': 'false',
+      ...settings,
     }),
     logger: lineLogger(),
     beforeClients: seeding.beforeClients,
@@ -95,10 +97,7 @@ test('seeds are there when the first client comes, and a second start changes no
   });
   expect(first.ends.reduce((sum, end) => sum + end, 0)).toBe(50);
   expect(Math.min(...first.ends)).toBeGreaterThan(0);
-  expect(log.split('\n')).toEqual([
-    expect.stringContaining('seeds.jsonl:53: the record is older than retention.ms'),
-    'info Seeded 4 topics, 52 records and 1 offset',
-  ]);
+  expect(log).toBe('info Seeded 4 topics, 52 records and 1 offset');
   const [second, secondLog] = await withSeeds(lines, async (cluster) => ({
     ends: await endsOf(cluster, 'orders'),
     offsets: await offsetsOf(cluster),
@@ -195,6 +194,7 @@ test('seeds that a topic will delete, restamp or apply to one partition only get
       `{"topic":"stamped",${old}}`,
       '{"group":"g","topic":"kept","offset":0}',
       '{"topic":"kept","value":{"id":1},"valueFraming":"apicurio"}',
+      '{"topic":"expiring","configs":{"retention.ms":604800000}}',
     ],
     async () => {},
   );
@@ -204,6 +204,21 @@ test('seeds that a topic will delete, restamp or apply to one partition only get
   expect(log).toContain('seeds.jsonl:6: no partition is named');
   expect(log).toContain('seeds.jsonl:7: the record was decoded with a schema');
 });
+
+test.each([
+  [8, {}, '-1'],
+  [6, {}, '604800000'],
+  [8, { 'log.retention.hours': '168' }, '604800000'],
+  [8, { 'log.retention.ms': '1000' }, '1000'],
+])(
+  'a seed that is %d days old, on a broker with %j, gives its topic the retention %s',
+  async (days, settings, expected) => {
+    const line = JSON.stringify({ topic: 't', value: 'v', timestamp: Date.now() - days * 86_400_000 });
+    const [configs, log] = await withSeeds([line], (cluster) => describeTopicConfig(cluster, 't'), settings);
+    expect(configs.find(({ key }) => key === 'retention.ms')!.value).toBe(expected);
+    expect(log.includes('the record is older')).toBe(Object.keys(settings).length > 0);
+  },
+);
 
 test('a client cannot skip offsets', async () => {
   const attempt = withSeeds([], async (cluster) => {
