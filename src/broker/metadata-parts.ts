@@ -35,6 +35,7 @@ import type { ClusterParts } from './cluster-parts';
 import { ClusterServices } from './cluster-services';
 import type { Coordinators } from './coordinators';
 import { HostedTopics } from './hosted-topics';
+import { KeptRetention } from './kept-retention';
 import type { LazyMirrors } from './mirrors';
 import type { BrokerPartsOptions } from './parts-options';
 import { unknownCodeWarnings } from './problems/codes';
@@ -80,6 +81,7 @@ export class MetadataParts {
   #silencedCodes = '';
   readonly leaders = new LeaderTable();
   readonly #topics: HostedTopics;
+  readonly #retention: KeptRetention;
   /** This broker's replica of the metadata log. */
   readonly #replica: PartitionReplica;
   readonly #runtime: LogRuntime<MetadataMachine>;
@@ -95,6 +97,7 @@ export class MetadataParts {
       options;
     const leaders = this.leaders;
     this.#options = options;
+    this.#retention = new KeptRetention(config, options.store, host.brokerTime.nowMs());
     this.machine = new MetadataMachine(options.clusterId, (_image, delta) => this.#onImage(delta));
     this.machine.onRecord = () => this.clusterServices?.link.keepAlive();
     this.strays = new StrayLogs({
@@ -176,6 +179,7 @@ export class MetadataParts {
       if (isVoter && voters.length === 0 && config.bool('controller.quorum.auto.join.enable'))
         this.#joinVoters();
     }
+    this.#retention.report(this.#options.levels.named('broker'));
     await new Promise<void>((resolve) => {
       this.#isFollowing = true;
       registry.rollbackGuard?.limitTo(this.machine.committedImage.topicsById.keys());
@@ -301,6 +305,7 @@ export class MetadataParts {
       isControllerOnly: config.listeners.length === 0 || undefined,
       hasRegistry: (config.listeners.length > 0 && config.int('registry.port') >= 0) || undefined,
       isCordonedInFile: (cordoned !== '' && problem === null) || undefined,
+      retention: this.#retention.statement,
     };
     return new Promise((resolve, reject) => {
       const attempt = (): void =>
@@ -399,6 +404,7 @@ export class MetadataParts {
     const problems = live.apply({
       broker: configsOf(committedImage, ResourceType.broker, String(config.nodeId)),
       cluster: new Map([
+        ...this.#retention.update(committedImage),
         ...(this.clusterServices?.controllerSettings.values ?? []),
         ...configsOf(committedImage, ResourceType.broker, ''),
       ]),
@@ -408,6 +414,7 @@ export class MetadataParts {
         .named('broker')
         .error(`Ignoring a dynamic setting that conflicts with the configuration file: ${problem}`);
     }
+    if (this.#isFollowing) this.#retention.report(levels.named('broker'));
     const silenced = config.value('explain.silenced.codes') ?? '';
     if (silenced === this.#silencedCodes) return;
     this.#silencedCodes = silenced;

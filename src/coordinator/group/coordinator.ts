@@ -445,14 +445,14 @@ export class GroupOperations implements CommonGroups {
 
   #planSweep(): Timer {
     const { brokerTime } = this.#options.host;
-    const { offsetsRetentionMs, retentionCheckIntervalMs } = this.settings;
-    return this.#shards.repeat(retentionCheckIntervalMs, {
+    const { settings } = this;
+    return this.#shards.repeat(settings.retentionCheckIntervalMs, {
       run: ({ runtime }) => {
         removeRewoundMembers(runtime);
-        sweepExpired(runtime, this.#options.guard, offsetsRetentionMs, this.#options.host.endOfTurn);
+        sweepExpired(runtime, this.#options.guard, settings.offsetsRetentionMs, this.#options.host.endOfTurn);
       },
       hasWorkIn: ({ runtime }, aheadMs) =>
-        hasExpired(runtime.machine, offsetsRetentionMs, brokerTime.nowMs() + aheadMs),
+        hasExpired(runtime.machine, settings.offsetsRetentionMs, brokerTime.nowMs() + aheadMs),
     });
   }
 }

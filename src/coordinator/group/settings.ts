@@ -1,6 +1,6 @@
 import type { BrokerConfig } from '../../config/broker-config';
 
-/** The broker's settings for groups, read once. */
+/** The broker's settings for groups. */
 export interface GroupSettings {
   readonly sessionTimeoutMsMin: number;
   readonly sessionTimeoutMsMax: number;
@@ -21,7 +21,10 @@ export function groupSettings(config: BrokerConfig): GroupSettings {
     membersMax: config.int('group.max.size'),
     initialRebalanceDelayMs: config.int('group.initial.rebalance.delay.ms'),
     offsetMetadataLengthMax: config.int('offset.metadata.max.bytes'),
-    offsetsRetentionMs: config.int('offsets.retention.minutes') * 60_000,
+    // The cluster may have stored a longer one, which is known only after the metadata has been read.
+    get offsetsRetentionMs() {
+      return config.int('offsets.retention.minutes') * 60_000;
+    },
     retentionCheckIntervalMs: config.int('offsets.retention.check.interval.ms'),
     commitTimeoutMs: config.int('offsets.commit.timeout.ms'),
   };

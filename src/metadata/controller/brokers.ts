@@ -7,6 +7,7 @@ import { controllerEndpointName, INTER_BROKER_ENDPOINT, PEER_LISTENER } from '..
 import { refused } from '../api-error';
 import { initialFeatureLevels, SHARE_VERSION } from '../features';
 import type { MetadataRecord } from '../records';
+import { type RetentionStatement, statementRecords } from '../stated-retention';
 import type { BrokerImage, EndpointImage, Result } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
@@ -22,6 +23,8 @@ export interface BrokerRegistration {
   readonly isControllerOnly?: boolean | undefined;
   readonly hasRegistry?: boolean | undefined;
   readonly isCordonedInFile?: boolean | undefined;
+  /** A node of release 0.7.0 sends none, and as the controller ignores it. */
+  readonly retention?: RetentionStatement | undefined;
 }
 
 /**
@@ -34,15 +37,16 @@ export interface BrokerRegistration {
  */
 export function registerBroker(
   state: ControllerState,
-  request: BrokerRegistration,
+  { retention, ...request }: BrokerRegistration,
   nextOffset: number,
   firstUsers: () => readonly MetadataRecord[] = () => [],
   firstLevels: ReadonlyMap<string, number> = new Map(),
 ): ControllerOutcome<{ readonly epoch: number }> {
   const known = state.image.nodes.get(request.id);
   const registration = withKnownPeerHost(request, known);
+  const stated = retention === undefined ? [] : statementRecords(state.image, request.id, retention);
   if (known !== undefined && saysTheSame(known, registration)) {
-    return { records: [], response: { epoch: known.epoch } };
+    return { records: stated, response: { epoch: known.epoch } };
   }
   const records: MetadataRecord[] = [];
   if (state.image.features.size === 0) {
@@ -57,7 +61,7 @@ export function registerBroker(
     records.push(...firstUsers().filter((record) => !isImported(record)));
   }
   const epoch = nextOffset + records.length;
-  records.push({ kind: 'register-broker', broker: { ...registration, epoch, isFenced: false } });
+  records.push({ kind: 'register-broker', broker: { ...registration, epoch, isFenced: false } }, ...stated);
   return { records, response: { epoch } };
 }
 

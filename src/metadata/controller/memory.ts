@@ -6,6 +6,7 @@ import { type ApiError, refused } from '../api-error';
 import { type ClusterImage, emptyImage, ImageEdit } from '../image';
 import type { PersistentMap } from '../persistent-map';
 import type { MetadataRecord } from '../records';
+import { isStatementResource } from '../stated-retention';
 import { isInternalTopicName } from '../topic-names';
 import type { TopicImage } from '../types';
 
@@ -64,12 +65,13 @@ export class MetadataMemory {
   }
 }
 
-/** Moving replicas and raising a limit must work when the memory is full. */
+/** Starting a node, moving replicas and raising a limit must work when the memory is full. */
 function mayGrow(record: MetadataRecord, image: ClusterImage): boolean {
   switch (record.kind) {
     case 'partition':
       return image.topicsById.get(record.topicId)?.partitions[record.index] === undefined;
     case 'resource-config':
+      if (isStatementResource(record.resourceType, record.resourceName)) return false;
       return !(record.resourceName === '' && isMemoryLimitKey(record.name));
     case 'topic-config':
     case 'token':

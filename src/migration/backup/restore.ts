@@ -17,6 +17,7 @@ import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../metadata/internal-topics';
 import type { MetadataMachine } from '../../metadata/log/machine';
 import { snapshotRecords } from '../../metadata/log/snapshot';
 import { encodeMetadataRecord, type MetadataRecord } from '../../metadata/records';
+import { restoredStatements } from '../../metadata/stated-retention';
 import { randomUuid } from '../../metadata/topic-id';
 import { METADATA_TOPIC_ID } from '../../metadata/topic-names';
 import { targetOf } from '../../metadata/transitions';
@@ -228,12 +229,13 @@ class ClusterLoad {
       const isOfAbsentBroker =
         record.kind === 'resource-config' &&
         record.resourceType === ResourceType.broker &&
-        record.resourceName !== '' &&
+        /^\d+$/.test(record.resourceName) &&
         !incarnations.has(Number(record.resourceName));
       if (isOfAbsentBroker)
         warn(`Skipping ${record.name} of broker ${record.resourceName}, which is not restored`);
       else yield record;
     }
+    yield* restoredStatements(metadata.image, layout.nodeIds);
     for (const [at, saved] of manifest.partitions.entries()) {
       const { epochFloor, index } = imageOf(metadata, saved);
       const replicas = layout.replicas[at]!;

@@ -1,32 +1,35 @@
-/** Finds topics whose records the other broker would delete at once: static settings are in no data directory. */
-import type { BrokerConfig } from '../../config/broker-config';
-import { resolveTopicConfig } from '../../config/topic-config';
+/** Finds topics whose records a broker would delete at once, although the user has stated no retention for them. */
+import { defaultRetention, RETENTION_TIME } from '../../config/retention-settings';
+import { expiresByDefault } from '../../metadata/stated-retention';
 import { isInternalTopicName } from '../../metadata/topic-names';
 import { someOf } from './errors';
 
+type Settings = ReadonlyMap<string, string>;
+
 export class ExpiringTopics {
-  readonly #config: BrokerConfig;
+  readonly #ofBroker: Settings;
   readonly #nowMs: number;
   readonly #names = new Set<string>();
+  /** The oldest timestamp of these topics. */
+  oldestTimestamp = Number.POSITIVE_INFINITY;
 
-  /** @param config  Of the broker that gets the data, as far as it is known. */
-  constructor(config: BrokerConfig, nowMs: number) {
-    this.#config = config;
+  /** @param ofBroker  The stated settings of the broker that gets the data, as far as they are known. */
+  constructor(ofBroker: Settings, nowMs: number) {
+    this.#ofBroker = ofBroker;
     this.#nowMs = nowMs;
   }
 
   /** @param timestamp  The largest one in the first segment of a partition. */
-  note(topic: string, configs: ReadonlyMap<string, string>, timestamp: number): void {
-    const { cleanupPolicies, retentionMs } = resolveTopicConfig(configs, this.#config);
-    const isLimited = cleanupPolicies.delete && retentionMs >= 0 && !configs.has('retention.ms');
-    if (isLimited && timestamp < this.#nowMs - retentionMs && !isInternalTopicName(topic))
-      this.#names.add(topic);
+  note(topic: string, configs: Settings, timestamp: number): void {
+    if (this.#nowMs - timestamp <= Number(defaultRetention(RETENTION_TIME))) return;
+    if (!expiresByDefault({ configs, isInternal: isInternalTopicName(topic) }, this.#ofBroker)) return;
+    this.#names.add(topic);
+    this.oldestTimestamp = Math.min(this.oldestTimestamp, timestamp);
   }
 
-  /** null if no topic is affected. */
-  warning(from: string, to: string): string | null {
+  /** The start of a message; null if no topic is affected. */
+  get finding(): string | null {
     if (this.#names.size === 0) return null;
-    const hours = resolveTopicConfig(new Map(), this.#config).retentionMs / 3_600_000;
-    return `Records of ${someOf([...this.#names].sort())} are older than the default retention of ${hours} hours. ${to} deletes them unless it has the log.retention.* settings that ${from} had`;
+    return `Records of ${someOf([...this.#names].sort())} are older than the default retention of seven days`;
   }
 }

@@ -3,6 +3,7 @@
 import { mechanismCode } from '../../client/admin/passwords';
 import { ResourceType } from '../../config/config-entry';
 import { aclKey } from '../../metadata/acl-filter';
+import { isStatementResource } from '../../metadata/stated-retention';
 import type { MetadataImage, TopicImage } from '../../metadata/types';
 import { withConfigs } from './kept-topics';
 import type { Operations } from './operations';
@@ -32,6 +33,7 @@ export async function restoreConfigs(
   });
   for (const [key, { name, type }] of new Map([...initial.resources, ...image.resources])) {
     if (!RESTORED_TYPES.includes(type) || (type === ResourceType.group && liveGroupIds.has(name))) continue;
+    if (isStatementResource(type, name)) continue;
     const wanted = initial.resources.get(key)?.configs;
     if (!areEqual(image.resources.get(key)?.configs, wanted))
       resources.push(withConfigs(type, name, wanted ?? []));

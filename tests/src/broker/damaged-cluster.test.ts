@@ -62,7 +62,7 @@ test('a broker with a damaged metadata log gets it from the others and starts', 
   ).toMatchInlineSnapshot(`
 [
   "warn __cluster_metadata-0 is damaged here and takes no part in its Raft group until it has a new copy of the log",
-  "info __cluster_metadata-0 is whole again, up to offset 18",
+  "info __cluster_metadata-0 is whole again, up to offset 21",
 ]
 `);
   expect(await create(cluster, 3, 'e')).toBe('NONE');

@@ -4,12 +4,9 @@ import { join, resolve } from 'node:path';
 import { encodeGroupRecord } from '../../../../protocol';
 import { batchPositions, maxTimestampOf, producerIdOf } from '../../../../protocol/batch';
 import { readClusterId } from '../../../../storage';
-import { type BrokerConfig, defaultBrokerConfig, withDynamicSettings } from '../../../config/broker-config';
-import { ResourceType } from '../../../config/config-entry';
 import { type OpenedDirectory, withDirectory } from '../../../data-dir/directory';
 import { inParallel, syncDirectory, writeDurably } from '../../../data-dir/files';
 import { modeOfCopy } from '../../../data-dir/staging';
-import { type ClusterImage, resourceKey } from '../../../metadata/image';
 import {
   CONSUMER_OFFSETS_TOPIC_NAME,
   SHARE_STATE_TOPIC_NAME,
@@ -26,7 +23,7 @@ import { withoutFillers } from '../../../partition/replica/fillers';
 import type { MachineRecord } from '../../../replicated/machine';
 import { counted } from '../../../text/counted';
 import { concerning, KafkaDirectoryError, someOf } from '../errors';
-import { ExpiringTopics } from '../expiry';
+import type { ExpiringTopics } from '../expiry';
 import { checkSpace, sizeText } from '../files';
 import { type GroupOffset, replayGroups } from '../groups';
 import { outdatedImport } from '../import/later-changes';
@@ -46,6 +43,7 @@ import { securityCounts } from '../summary';
 import { TransactionOutcomes } from '../transactions';
 import { withoutRecordsBelow } from './deleted-records';
 import { kraftRecords, securityRecords } from './kraft-records';
+import { ExportedRetention } from './retention';
 import { type ServedOffset, servedOffsets } from './served-offsets';
 import { type ExportedReplica, StoredCluster } from './stored-cluster';
 import { GROUP_OFFSETS, inNewDirectory } from './target';
@@ -120,7 +118,8 @@ async function exportOpened(
     opened.map((one) => one.directory),
     new Map(tasks.map(({ name, replica }) => [name, replica.log])),
   );
-  const copy = new ExportCopy(directory, tasks, served, kafkaConfig(image), reporter);
+  const retention = new ExportedRetention(image, Date.now());
+  const copy = new ExportCopy(directory, tasks, served, retention.expiring, reporter);
   const metadataFolder = partitionName(METADATA_TOPIC_NAME, 0);
   const folders = [metadataFolder, ...tasks.map(({ name }) => name)];
   await inNewDirectory(directory, folders, await modeOfCopy(options.directories[0]!), async () => {
@@ -136,7 +135,8 @@ async function exportOpened(
       }));
     // Mirrored and cloned batches have the source's ids. Kafka would take a new producer with one of them for the old.
     const nextProducerId = Math.max(metadata.nextProducerId, copy.producerIdMax + 1);
-    const units = kraftRecords({ image, nextProducerId, nodeId, topics }, reporter.warn);
+    const defaults = retention.finish(reporter.warn);
+    const units = kraftRecords({ defaults, image, nextProducerId, nodeId, topics }, reporter.warn);
     const records = units.map((unit) => unit.map((value) => ({ key: null, value })));
     await copy.writeRecords(metadataFolder, METADATA_TOPIC_ID, records);
     await syncDirectory(directory);
@@ -159,12 +159,6 @@ async function exportOpened(
   ];
   const summary = `Exported ${parts.join(', ')}.`;
   return { directory, nodeId, summary };
-}
-
-/** Kafka's defaults, with the dynamic settings for all brokers. */
-function kafkaConfig({ resources }: ClusterImage): BrokerConfig {
-  const cluster = resources.get(resourceKey(ResourceType.broker, ''))?.configs ?? new Map();
-  return withDynamicSettings(defaultBrokerConfig(), { broker: new Map(), cluster });
 }
 
 async function commonClusterId(opened: readonly OpenedDirectory[]): Promise<string> {
@@ -227,10 +221,10 @@ class ExportCopy {
     directory: string,
     tasks: readonly Task[],
     served: ServedOffset,
-    config: BrokerConfig,
+    expiring: ExpiringTopics,
     reporter: Reporter,
   ) {
-    this.#expiring = new ExpiringTopics(config, this.#nowMs);
+    this.#expiring = expiring;
     this.#directory = directory;
     this.#tasks = tasks;
     this.#served = served;
@@ -279,8 +273,6 @@ class ExportCopy {
     const { aborted } = this.#outcomes;
     if (aborted.size > 0)
       this.#reporter.warn(`Aborted ${counted(aborted.size, 'open transaction')} in the export`);
-    const expiry = this.#expiring.warning('Pyralog', 'Kafka');
-    if (expiry !== null) this.#reporter.warn(expiry);
   }
 
   #copyPartition({ index, name, replica, topic }: Task): Promise<void> {

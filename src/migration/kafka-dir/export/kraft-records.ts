@@ -12,6 +12,7 @@ import { topicKeyByName } from '../../../config/topic-keys';
 import { METADATA_VERSION } from '../../../metadata/features';
 import type { ClusterImage } from '../../../metadata/image';
 import { encodeMetadataRecord, type MetadataRecord } from '../../../metadata/records';
+import { isStatementResource } from '../../../metadata/stated-retention';
 import { isInternalTopicName } from '../../../metadata/topic-names';
 import type { TopicImage } from '../../../metadata/types';
 import { someOf } from '../errors';
@@ -23,6 +24,8 @@ export interface ExportedTopic {
 }
 
 export interface ExportedMetadata {
+  /** Settings for all brokers, in addition to those of the image. */
+  readonly defaults: ReadonlyMap<string, string>;
   readonly image: ClusterImage;
   readonly nextProducerId: number;
   readonly nodeId: number;
@@ -44,7 +47,7 @@ function isExported(name: string, value: string): boolean {
 
 /** The values of the records, in units that must stay in one batch. */
 export function kraftRecords(
-  { image, nextProducerId, nodeId, topics }: ExportedMetadata,
+  { defaults, image, nextProducerId, nodeId, topics }: ExportedMetadata,
   warn: (message: string) => void,
 ): readonly (readonly Buffer[])[] {
   const skipped = new Set<string>();
@@ -53,7 +56,9 @@ export function kraftRecords(
   ];
   if (nextProducerId > 0)
     general.push({ kind: 'producer-ids', brokerId: nodeId, brokerEpoch: -1, nextProducerId });
-  for (const { configs, name: resourceName, type: resourceType } of image.resources.values()) {
+  const added = { type: ResourceType.broker, name: '', configs: defaults };
+  for (const { configs, name: resourceName, type: resourceType } of [...image.resources.values(), added]) {
+    if (isStatementResource(resourceType, resourceName)) continue;
     if (resourceType === MIRROR_RESOURCE_TYPE) {
       if (configs.size > 0) warn(`Skipping the mirror ${resourceName}. Its topics become ordinary ones`);
       continue;

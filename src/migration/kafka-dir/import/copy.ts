@@ -2,12 +2,14 @@
 import type { LogKey, LogStore } from '../../../../storage';
 import { type BrokerConfig, withDynamicSettings } from '../../../config/broker-config';
 import { ResourceType } from '../../../config/config-entry';
+import { RETENTION_TIME } from '../../../config/retention-settings';
 import { resolveTopicConfig } from '../../../config/topic-config';
 import { offsetRecord } from '../../../coordinator/group/offset-records';
 import { inParallel } from '../../../data-dir/files';
 import { LogLoader } from '../../../data-dir/log-loader';
 import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../../metadata/internal-topics';
 import { encodeMetadataRecord, type MetadataRecord } from '../../../metadata/records';
+import { IMPORT_SOURCE_ID, statementRecord } from '../../../metadata/stated-retention';
 import { METADATA_TOPIC_ID } from '../../../metadata/topic-names';
 import { ISSUED_PRODUCER_IDS_END } from '../../../partition/producers/issued-ids';
 import type { MachineRecord } from '../../../replicated/machine';
@@ -74,7 +76,7 @@ export class ImportCopy {
         : [],
     );
     this.#config = withDynamicSettings(options.config, { broker: new Map(defaults), cluster: new Map() });
-    this.#expiring = new ExpiringTopics(this.#config, options.nowMs);
+    this.#expiring = new ExpiringTopics(new Map([...options.config.settings, ...defaults]), options.nowMs);
   }
 
   async run(): Promise<void> {
@@ -266,6 +268,7 @@ export class ImportCopy {
     const units: (readonly MetadataRecord[])[] = [
       [{ kind: 'producer-ids', brokerId: -1, brokerEpoch: -1, nextProducerId }],
       ...plan.records.map((record) => [record]),
+      ...(this.#expiring.finding === null ? [] : [[statementRecord(IMPORT_SOURCE_ID, RETENTION_TIME, '-1')]]),
       ...plan.topics.map((topic) => this.#topicRecords(topic)),
     ];
     const encoded = units.map((unit) =>
@@ -307,7 +310,10 @@ export class ImportCopy {
         `Skipping the group offsets of ${someOf([...this.#unknownTopics].sort())}. Those topics were deleted, or are on brokers whose directories were not named`,
       );
     }
-    const expiry = this.#expiring.warning('Kafka', 'The broker');
-    if (expiry !== null) warn(expiry);
+    const { finding } = this.#expiring;
+    if (finding !== null)
+      warn(
+        `${finding}. The broker therefore keeps all records for ever, until you start it with a retention such as log.retention.hours=168`,
+      );
   }
 }

@@ -21,8 +21,9 @@ test.each([
   resources.set('broker', resource);
   const image = { ...empty, resources: resources.done() };
   const warnings: string[] = [];
-  const records = kraftRecords({ image, nextProducerId: 0, nodeId: 1, topics: [] }, (text) =>
-    warnings.push(text),
+  const records = kraftRecords(
+    { defaults: new Map(), image, nextProducerId: 0, nodeId: 1, topics: [] },
+    (text) => warnings.push(text),
   );
   expect(Buffer.concat(records.flat()).includes(key)).toBe(isExported);
   expect(warnings.join().includes(key)).toBe(!isExported);
@@ -39,7 +40,9 @@ test.each([
   const image = { ...empty, resources: resources.done() };
   const warn = jest.fn();
   // The metadata version is the only record.
-  expect(kraftRecords({ image, nextProducerId: 0, nodeId: 1, topics: [] }, warn)).toHaveLength(1);
+  expect(
+    kraftRecords({ defaults: new Map(), image, nextProducerId: 0, nodeId: 1, topics: [] }, warn),
+  ).toHaveLength(1);
   expect(warn.mock.calls.join()).toMatch(expected);
 });
 
@@ -53,7 +56,10 @@ test.each([
   ];
   const warn = jest.fn();
   expect(
-    kraftRecords({ image: emptyImage('c'), nextProducerId: 0, nodeId: 1, topics }, warn).at(-1),
+    kraftRecords(
+      { defaults: new Map(), image: emptyImage('c'), nextProducerId: 0, nodeId: 1, topics },
+      warn,
+    ).at(-1),
   ).toHaveLength(1);
   expect(warn).toHaveBeenCalledTimes(count);
 });
@@ -68,7 +74,13 @@ test.each([
   const topic = { name: 't', id: topicIdOf('t'), configs: new Map([[key, value]]) } as unknown as TopicImage;
   const warn = jest.fn();
   const records = kraftRecords(
-    { image: emptyImage('c'), nextProducerId: 0, nodeId: 1, topics: [{ topic, leaderEpochs: [] }] },
+    {
+      defaults: new Map(),
+      image: emptyImage('c'),
+      nextProducerId: 0,
+      nodeId: 1,
+      topics: [{ topic, leaderEpochs: [] }],
+    },
     warn,
   );
   expect([Buffer.concat(records.flat()).includes(key), warn.mock.calls.length]).toEqual([

@@ -2,7 +2,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildBatch, recordsOf } from '../../../../protocol/batch';
-import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { ExpiringTopics } from '../../../../src/migration/kafka-dir/expiry';
 import { withoutRecordsBelow } from '../../../../src/migration/kafka-dir/export/deleted-records';
 import { checkSpace, sizeText } from '../../../../src/migration/kafka-dir/files';
@@ -51,10 +50,10 @@ test.each([
   expect(await outcomeOf(checkSpace('data', needed))).toBe(expected);
 });
 
-test('the shortest default retention expires records, and their topics are listed by name', () => {
-  const expiring = new ExpiringTopics(defaultBrokerConfig({ 'log.retention.ms': '1' }), 11);
+test('topics with expiring records are listed by name', () => {
+  const expiring = new ExpiringTopics(new Map(), 1e9);
   for (const topic of ['b', 'a']) expiring.note(topic, new Map(), 9);
-  expect(expiring.warning('A', 'B')).toContain('Records of a, b are');
+  expect(expiring.finding).toContain('Records of a, b are');
 });
 
 describe('the segment reader', () => {

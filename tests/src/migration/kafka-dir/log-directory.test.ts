@@ -9,7 +9,6 @@ import {
 } from '../../../../protocol/batch';
 import { CompressionError } from '../../../../protocol/batch/compression/error';
 import { RecordFormatError } from '../../../../protocol/batch/records';
-import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { IMPORT_FOLDER } from '../../../../src/data-dir/location';
 import { checkedBatches } from '../../../../src/migration/common/batches';
 import { concerning, someOf } from '../../../../src/migration/kafka-dir/errors';
@@ -315,21 +314,20 @@ test('small records without keys or values share a batch', () => {
   expect([...batchesOf(Array(3).fill([{ key: null, value: null }]), 1, 1)]).toHaveLength(1);
 });
 
-test.each<[string, Record<string, string>, number, number, boolean]>([
-  ['t', {}, 1, 3_600_001, true],
-  ['t', {}, 1, 3_600_000, false],
-  ['t', {}, -1, 9e6, false],
-  ['t', { 'retention.ms': '5' }, 1, 9e6, false],
-  ['t', { 'cleanup.policy': 'compact' }, 1, 9e6, false],
-  ['__consumer_offsets', {}, 1, 9e6, false],
+test.each<[string, Record<string, string>, Record<string, string>, number, boolean]>([
+  ['t', {}, {}, 604_800_001, true],
+  ['t', {}, {}, 604_800_000, false],
+  ['t', {}, { 'log.retention.hours': '1' }, 9e8, false],
+  ['t', {}, { 'log.cleanup.policy': 'compact' }, 9e8, false],
+  ['t', { 'retention.ms': '5' }, {}, 9e8, false],
+  ['t', { 'cleanup.policy': 'compact' }, {}, 9e8, false],
+  ['__consumer_offsets', {}, {}, 9e8, false],
 ])(
-  '%s with %j, a default retention of %i hours and an age of %i ms gets a warning: %s',
-  (topic, configs, hours, ageMs, isWarned) => {
-    const expiring = new ExpiringTopics(defaultBrokerConfig({ 'log.retention.hours': String(hours) }), 1e9);
+  '%s with %j, a broker with %j and an age of %i ms expires by default: %s',
+  (topic, configs, ofBroker, ageMs, expires) => {
+    const expiring = new ExpiringTopics(new Map(Object.entries(ofBroker)), 1e9);
     expiring.note(topic, new Map(Object.entries(configs)), 1e9 - ageMs);
-    expect(expiring.warning('A', 'B')).toEqual(
-      isWarned ? expect.stringContaining('of t are older than the default retention of 1 hours') : null,
-    );
+    expect(expiring.finding).toEqual(expires ? expect.stringContaining('of t are older than') : null);
   },
 );
 

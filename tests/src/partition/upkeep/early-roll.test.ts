@@ -25,7 +25,10 @@ test('the idle logs of coordinators shrink to their live records long before seg
   const recordCounts = (broker: SimulatedBroker) => sizesOf(broker).map((size) => Math.floor(size / 10_000));
   expect(recordCounts(old)).toEqual([30, 30, 30]);
 
-  const cleaning = await old.restart('power', { 'log.cleaner.backoff.ms': '200' });
+  const cleaning = await old.restart('power', {
+    'log.cleaner.enable': 'true',
+    'log.cleaner.backoff.ms': '200',
+  });
   await elapse(cleaning.world, 2_000, 10);
   expect(recordCounts(cleaning)).toEqual([1, 1, 30]);
 

@@ -244,6 +244,7 @@ test('a topic of a mirror loses that mark, in an export and in an import', async
     nextProducerId: 0,
     nodeId: 1,
     topics: [{ topic, leaderEpochs: [1] }],
+    defaults: new Map(),
   };
   expect(kraftRecords(exported, () => {}).join()).toMatch(/^(?!.*mirror).*retention\.ms/s);
   const node = { ...kraftNode(topicRecords('t', configs)), ...folders('t') };
