@@ -192,7 +192,7 @@ export class ClusterServices {
         this.link.onPeerUp(peer);
         this.controllerSettings.onPeerUp(peer.nodeId);
         // This broker may have been removed meanwhile: then the metadata log is not sent to it.
-        this.#registerAgain();
+        this.registerAgain();
       },
       // The peer may have hosted a replica that was about to take over leadership.
       onPeerDown: () => this.#lookAtOwnLeaders(),
@@ -308,13 +308,13 @@ export class ClusterServices {
     this.#retargetMetadata(image);
     this.#options.topics.retargetAll();
     // This broker was fenced for missed heartbeats although it is alive.
-    if (image.brokers.get(this.#options.config.nodeId)?.isFenced === true) this.#registerAgain();
+    if (image.brokers.get(this.#options.config.nodeId)?.isFenced === true) this.registerAgain();
     this.#registerIfReplaced();
   }
 
   /** The new history of the metadata may lack this broker's registration, or have an earlier one. */
   onOtherHistory(): void {
-    this.#registerAgain();
+    this.registerAgain();
   }
 
   /**
@@ -405,7 +405,7 @@ export class ClusterServices {
   }
 
   /** Writes no record if nothing has changed. */
-  #registerAgain(): void {
+  registerAgain(): void {
     if (this.#registration === null || this.#isRegistering) return;
     this.#isRegistering = true;
     this.#options.metadata().register(this.#registration, ({ response }) => {
@@ -418,7 +418,7 @@ export class ClusterServices {
 
   /** A request of this node's previous process, with another disk or address, may be committed late. */
   #registerIfReplaced(): void {
-    if ((this.#nodes?.get(this.#options.config.nodeId)?.epoch ?? -1) > this.#epoch) this.#registerAgain();
+    if ((this.#nodes?.get(this.#options.config.nodeId)?.epoch ?? -1) > this.#epoch) this.registerAgain();
   }
 
   #lookAtOwnLeaders(): void {

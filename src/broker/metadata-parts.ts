@@ -371,6 +371,7 @@ export class MetadataParts {
       return;
     }
     if (delta.configuredTypes.has(ResourceType.broker)) this.#applyChangedBrokerSettings();
+    if (!this.#retention.isStored) this.clusterServices?.registerAgain();
     this.#topics.onImage(delta);
     // A mirror changes the metadata itself, which it must not do inside a commit.
     if (delta.configuredTypes.has(MIRROR_RESOURCE_TYPE)) host.endOfTurn(() => mirrors.update());

@@ -197,7 +197,7 @@ log.cleaner.io.buffer.load.factor Fraction of log.cleaner.dedupe.buffer.size tha
 log.cleaner.io.buffer.size Memory for reads and writes of compaction.
 log.cleaner.io.max.bytes.per.second Maximum bytes that compaction reads and writes per second.
 log.cleaner.threads Threads for compaction.
-log.dir The data directory, if log.dirs is not set.
+log.dir The data directory, if log.dirs is not set. If neither is set, the broker uses ./data, unless /tmp/kafka-logs has data or is a volume.
 log.dir.failure.timeout.ms How long a broker goes on with a failed directory that the controller does not know of.
 log.dirs The data directory.
 log.flush.offset.checkpoint.interval.ms Interval between records of how far logs are flushed.
@@ -212,8 +212,8 @@ log.retention.minutes How many minutes records are kept, if log.retention.ms is 
 log.roll.hours Age in hours at which a segment is closed, if log.roll.ms is not set.
 log.roll.jitter.hours Maximum number of hours that are subtracted at random from log.roll.hours, if log.roll.jitter.ms is not set.
 max.connection.creation.rate Maximum number of new connections per second.
-log.total.retention.bytes Maximum total size of a broker's logs, or -1 for no limit. Above it, the broker deletes the oldest closed segments of topics with cleanup.policy=delete.
-log.total.retention.order Which segments log.total.retention.bytes deletes first. With "age", the oldest segments of all topics go first. With "unlimited-last", a topic that sets an unlimited retention.ms is shortened only as a last resort. Once that has happened, it is treated like any other topic.
+log.total.retention.bytes Maximum total size of a broker's logs with cleanup.policy=delete, or -1 for no limit. Above it, the broker deletes their oldest closed segments.
+log.total.retention.order Whether log.total.retention.bytes applies to topics that set an unlimited retention.ms. With "unlimited-last", it neither counts nor shortens them. With "age", it treats them like other topics.
 max.connections Maximum number of connections; further clients wait. The default is lowered to what memory and the limit on open files allow.
 max.connections.per.ip Maximum number of connections from one address at a time.
 max.connections.per.ip.overrides Limits for individual addresses or host names, as address:count.

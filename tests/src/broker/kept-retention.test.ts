@@ -93,6 +93,18 @@ test.each([
   },
 );
 
+test('a dynamic setting that conflicts with the file does not take the retention with it', async () => {
+  const first = await startSimulatedBroker({ 'log.cleanup.policy': 'compact' });
+  const dynamic = { 'log.retention.ms': '-1', 'group.consumer.assignment.interval.ms': '9000' };
+  expect(await alterConfigs(first, ResourceType.broker, '', dynamic)).toBe(0);
+  const { broker, lines } = await first.restart('power', {
+    'group.consumer.max.assignment.interval.ms': '5000',
+  });
+  expect(lines.join()).toContain('Ignoring a dynamic setting');
+  const { config } = broker.services;
+  expect([config.value('log.retention.ms'), config.value('log.cleanup.policy')]).toEqual(['-1', 'compact']);
+});
+
 test('brokers without a retention follow the others, and one with a new disk learns it before it serves', async () => {
   const cluster = new ClusterWorld();
   const retentions = () =>
