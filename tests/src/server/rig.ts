@@ -190,6 +190,7 @@ export async function startClosedServer(
     quotas,
     security,
     fetchMemory: new FetchMemory(host, fetchMemoryBytes(config)),
+    metadata: {},
     authorizer: null,
     shares: noShares(),
     clientEvents: unobservedClients,
