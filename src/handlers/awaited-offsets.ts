@@ -7,12 +7,15 @@
  */
 import type { MonotonicClock, Timer } from '../host/host';
 import { isLibrdkafka } from '../telemetry/client-software';
-import type { ConnectionInfo } from './handler';
+import type { ConnectionDetails } from '../telemetry/counters';
 
 /** Longer than an election, and than the second that librdkafka leaves between two searches for a coordinator. */
 export const OFFSETS_WAIT_MS = 1_500;
 
-type Client = Pick<ConnectionInfo, 'client'>;
+/** The part of `ConnectionInfo` that this needs. */
+interface Client {
+  readonly client?: Pick<ConnectionDetails, 'software'> & { end(): void };
+}
 
 export const awaitsOffsetsOf = ({ client }: Client): boolean => isLibrdkafka(client?.software?.name);
 

@@ -13,6 +13,7 @@ import {
   recordCountOf,
 } from '../../protocol/batch';
 import type { MonotonicClock } from '../host/host';
+import { splitsBatches } from '../telemetry/client-software';
 
 type Topic = ProduceRequest['topicData'][number];
 
@@ -24,6 +25,8 @@ export interface SequencedBatch {
   readonly producerEpoch: number;
   readonly baseSequence: number;
   readonly recordCount: number;
+  /** If the batch is too large, its client sends the records again in smaller batches. */
+  readonly mayBeSplit: boolean;
 }
 
 /** The rejections of one epoch of a producer in one partition. */
@@ -51,10 +54,9 @@ export const SETTLED_MS = 600_000;
 const OVERTAKING_VERSION_MIN = 8;
 const TOPIC_NAME_LENGTH_MAX = 249;
 
-/** Not retriable in the protocol, but librdkafka or Java sends the records again; Java splits a batch that is too large. */
+/** Not retriable in the protocol, but librdkafka or Java sends the records again. */
 const ALSO_RETRIED: ReadonlySet<number> = new Set<number>([
   ErrorCode.BROKER_NOT_AVAILABLE,
-  ErrorCode.MESSAGE_TOO_LARGE,
   ErrorCode.UNKNOWN_PRODUCER_ID,
 ]);
 
@@ -73,6 +75,7 @@ export function sequencedBatch(
   acks: number,
   { name, topicId }: Topic,
   { index, records }: Topic['partitionData'][number],
+  softwareName?: string,
 ): SequencedBatch | null {
   if (acks === 0 || records === null || records.length < HEADER_SIZE_BYTES) return null;
   const producerId = producerIdOf(records, 0);
@@ -81,7 +84,9 @@ export function sequencedBatch(
   const baseSequence = baseSequenceOf(records, 0);
   if (baseSequence < 0) return null;
   const producerEpoch = producerEpochOf(records, 0);
-  return { topic, index, producerId, producerEpoch, baseSequence, recordCount: recordCountOf(records, 0) };
+  const recordCount = recordCountOf(records, 0);
+  const mayBeSplit = recordCount > 1 && splitsBatches(softwareName);
+  return { topic, index, producerId, producerEpoch, baseSequence, recordCount, mayBeSplit };
 }
 
 export class RejectedBatches {
@@ -124,7 +129,8 @@ export class RejectedBatches {
     const isOutOfOrder = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     if (isOutOfOrder && batch.baseSequence > 0) return;
     this.#forgetIfQuiet();
-    if (isOutOfOrder || isRetried(errorCode)) this.#expect(batch);
+    const isSplit = errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.mayBeSplit;
+    if (isOutOfOrder || isSplit || isRetried(errorCode)) this.#expect(batch);
     else this.#giveUp(batch);
   }
 
@@ -164,9 +170,10 @@ export class RejectedBatches {
   }
 
   /** For a request that does not reach its handler. */
-  rejectedAll({ acks, topicData }: ProduceRequest, errorCode: number): void {
+  rejectedAll({ acks, topicData }: ProduceRequest, errorCode: number, softwareName?: string): void {
     for (const topic of topicData)
-      for (const data of topic.partitionData) this.rejected(sequencedBatch(acks, topic, data), errorCode);
+      for (const data of topic.partitionData)
+        this.rejected(sequencedBatch(acks, topic, data, softwareName), errorCode);
   }
 
   acknowledged(batch: SequencedBatch): void {

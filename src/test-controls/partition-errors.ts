@@ -97,7 +97,11 @@ function refuseBatches(
       .filter(({ partitionData }) => partitionData.length > 0),
   });
   const served = part(false);
-  context.broker.rejectedBatches.rejectedAll(part(true), errorCode);
+  context.broker.rejectedBatches.rejectedAll(
+    part(true),
+    errorCode,
+    context.connection.client?.software?.name,
+  );
   const { responses: refused } = handler.errorResponse(part(true), errorCode, context) as ProduceResponse;
   // A client that expects no response has no other way to learn of an error.
   const end = (response: unknown): unknown => {

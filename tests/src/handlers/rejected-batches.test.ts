@@ -1,6 +1,8 @@
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
+  ApiVersionsRequest,
+  ApiVersionsResponse,
   ErrorCode,
   errorName,
   FindCoordinatorRequest,
@@ -37,6 +39,7 @@ describe('the rule', () => {
       producerEpoch: 0,
       baseSequence,
       recordCount: 1,
+      mayBeSplit: false,
       ...others,
     });
     const reject = (sequence: number, others = {}, errorCode: number = ErrorCode.KAFKA_STORAGE_ERROR): void =>
@@ -114,7 +117,7 @@ describe('the rule', () => {
 
   test.each([
     ['CORRUPT_MESSAGE', false],
-    ['MESSAGE_TOO_LARGE', false],
+    ['MESSAGE_TOO_LARGE', true],
     ['BROKER_NOT_AVAILABLE', false],
     ['UNKNOWN_PRODUCER_ID', false],
     ['OUT_OF_ORDER_SEQUENCE_NUMBER', false],
@@ -157,15 +160,34 @@ test('a first batch for a topic that does not exist yet is not overtaken', async
   expect(texts((await fetchFrom(broker, 't', 0)).records)).toEqual(['0:v0', '1:v1']);
 });
 
-test('a producer continues after a batch that was too large, and that it has given up', async () => {
-  const broker = await startSimulatedBroker();
-  await createTopic(broker, 't', { configs: { 'max.message.bytes': '200' } });
-  const send = async (records: Buffer) => errorName((await produceTo(broker, 't', records)).errorCode);
-  const large = batch(['x'.repeat(200)], { producerId: 7, producerEpoch: 0, baseSequence: 0 });
-  expect([await send(large), await send(numbered(1))]).toEqual(['MESSAGE_TOO_LARGE', RETRY]);
-  await elapse(broker.world, GIVEN_UP_MS);
-  expect(await send(numbered(1))).toBe('NONE');
-});
+test.each([
+  ['apache-kafka-java', 2, RETRY],
+  ['kafka-python', 2, RETRY],
+  ['apache-kafka-java', 1, 'NONE'],
+  ['aiokafka', 2, 'NONE'],
+  [null, 2, 'NONE'],
+])(
+  'after a first batch from %s with %i records that is too large, the next one gets %s',
+  async (name, count, expected) => {
+    const broker = await startSimulatedBroker();
+    await createTopic(broker, 't', { configs: { 'max.message.bytes': '200' } });
+    if (name !== null)
+      await broker.request(ApiVersionsRequest, ApiVersionsResponse, 3, {
+        clientSoftwareName: name,
+        clientSoftwareVersion: '1',
+      });
+    const send = async (records: Buffer) => errorName((await produceTo(broker, 't', records)).errorCode);
+    const large = batch(Array(count).fill('x'.repeat(200)), {
+      producerId: 7,
+      producerEpoch: 0,
+      baseSequence: 0,
+    });
+    expect([await send(large), await send(numbered(count))]).toEqual(['MESSAGE_TOO_LARGE', expected]);
+    if (expected === 'NONE') return;
+    await elapse(broker.world, GIVEN_UP_MS);
+    expect(await send(numbered(count))).toBe('NONE');
+  },
+);
 
 // OUT_OF_ORDER_SEQUENCE_NUMBER would make librdkafka abort the transaction.
 test('all batches of a transaction that wait for a rejected one get a retriable error', async () => {
