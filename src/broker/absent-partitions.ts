@@ -1,7 +1,8 @@
 /**
- * Decides whether partitions that the metadata image lacks were deleted. They may also have been created while this
- * broker was behind (docs/internals/decisions/0035-old-metadata.md).
+ * Decides whether partitions that the metadata image lacks were deleted, and whether those that it calls mirrors still are. They
+ * may also have been created or promoted while this broker was behind (docs/internals/decisions/0035-old-metadata.md).
  */
+import { MIRROR_NAME } from '../config/mirror-config';
 import type { TopicPartition } from '../coordinator/transaction/types';
 import type { Host } from '../host/host';
 import type { ImageConfirmation } from '../metadata/log/confirmation';
@@ -46,6 +47,16 @@ export class AbsentPartitions {
     const isProven = ({ topic }: TopicPartition): boolean => this.#lag.hasFinalDeletionOf(topic);
     if (absent().every(isProven)) done(absent());
     else this.#catchUps.add(null, (isNewest) => done(isNewest ? absent() : absent().filter(isProven)));
+  }
+
+  /** See `TransactionBrokers`. A topic is a mirror from its creation until its promotion, and never again. */
+  findMirrored(
+    partitions: readonly TopicPartition[],
+    done: (mirrored: readonly TopicPartition[]) => void,
+  ): void {
+    const isMirrored = ({ topic }: TopicPartition): boolean =>
+      this.#metadata().image.topicsByName.get(topic)?.configs.has(MIRROR_NAME) === true;
+    this.#catchUps.add(null, (isNewest) => done(isNewest ? partitions.filter(isMirrored) : []));
   }
 
   close(): void {

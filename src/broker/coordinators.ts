@@ -192,6 +192,7 @@ function ownBroker(services: () => BrokerServices, absent: AbsentPartitions): Tr
       return metadata.leadership(topic.id, partition).leaderId;
     },
     findDeleted: (partitions, done) => absent.findDeleted(partitions, done),
+    findMirrored: (partitions, done) => absent.findMirrored(partitions, done),
     isOnlyHere({ topic: name, partition }) {
       const { metadata, partitions } = services();
       const topic = metadata.image.topicsByName.get(name);

@@ -23,6 +23,11 @@ export interface TransactionBrokers {
     partitions: readonly TopicPartition[],
     done: (deleted: readonly TopicPartition[]) => void,
   ): void;
+  /** Reports the partitions that were certainly mirrors after this call, and so have no records of local producers. */
+  findMirrored(
+    partitions: readonly TopicPartition[],
+    done: (mirrored: readonly TopicPartition[]) => void,
+  ): void;
   /** `Partition.isOnlyCopy` of a partition on this broker. */
   isOnlyHere(partition: TopicPartition): boolean;
   /** Number of partitions of a topic; 0 if it does not exist. */

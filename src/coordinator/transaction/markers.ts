@@ -76,10 +76,7 @@ export class Markers {
     this.#underWay = byLeader.size + 1;
     for (const [leaderId, partitions] of byLeader) this.#request(leaderId, partitions);
     if (unknown.length === 0) return this.#responded();
-    this.#context.brokers.findDeleted(unknown, (deleted) => {
-      for (const partition of deleted) this.#done(partition);
-      this.#responded();
-    });
+    this.#context.brokers.findDeleted(unknown, (deleted) => this.#omit(deleted));
   }
 
   /** Another coordinator continues, or this one starts again. */
@@ -108,14 +105,23 @@ export class Markers {
     const { respondWhen, brokers } = this.#context;
     brokers.writeTxnMarkers(leaderId, request, respondWhen, (response) => {
       if (this.#isOver) return;
+      const readOnly: TopicPartition[] = [];
       for (const { name: topic, partitions: results } of response?.markers[0]?.topics ?? []) {
         for (const { partitionIndex: partition, errorCode } of results) {
           if (isFinal(errorCode)) this.#done({ topic, partition });
           else if (errorCode === ErrorCode.TRANSACTION_COORDINATOR_FENCED) this.#fenced(topic, partition);
+          else if (errorCode === ErrorCode.POLICY_VIOLATION) readOnly.push({ topic, partition });
         }
       }
-      this.#responded();
+      if (readOnly.length === 0) return this.#responded();
+      // A mirror has an open transaction with this producer id. It is the source's, unless the leader has missed a promotion.
+      brokers.findMirrored(readOnly, (mirrored) => this.#omit(mirrored));
     });
+  }
+
+  #omit(partitions: readonly TopicPartition[]): void {
+    for (const partition of partitions) this.#done(partition);
+    this.#responded();
   }
 
   /** A newer coordinator has taken over; this one stops when it loses its log. */

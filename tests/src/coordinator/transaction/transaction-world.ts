@@ -106,6 +106,7 @@ export class TransactionWorld {
         return leaderId === undefined ? 0 : leaderId;
       },
       findDeleted: (partitions, done) => done(partitions),
+      findMirrored: (_partitions, done) => done([]),
       isOnlyHere: () => false,
       partitionCountOf: () => 1,
       writeTxnMarkers: (nodeId, request, _answersWhen, done) => this.#write(nodeId, request, done),

@@ -66,6 +66,25 @@ async function fill(source: Site) {
 const SHOP = [{ topic: 'orders', partition: 0, offset: 2, metadata: 'note', leaderEpoch: -1 }];
 
 describe('mirror', () => {
+  test("a local transaction ends although the source has an open one with its producer's id", async () => {
+    const [source, here] = [await sites.start(), await sites.start()];
+    await create(source, 'orders');
+    await create(here, 'local');
+    const open = await openTransaction(source.client, 'old', 'orders');
+    const mistaken = await TransactionSession.open(here.client, 'new', 60_000);
+    expect(mistaken.producerId).toBe(open.producerId);
+    await here.run(`mirror start old --source ${source.broker.bootstrapServers}`);
+    const copied = () => read(here, 'orders', 'read_uncommitted');
+    await eventually('the copy', async () => expect(await copied()).toBe('0..1 0:=v'));
+    await mistaken.include({ topic: 'orders', partition: 0 });
+
+    // The next producer with this id aborts that transaction.
+    await (await openTransaction(here.client, 'new', 'local')).commit();
+    expect(await copied()).toBe('0..1 0:=v');
+    await open.commit();
+    await eventually('the commit', async () => expect(await read(here, 'orders')).toBe('0..2 0:=v'));
+  });
+
   test('a failed start of a running mirror says that its settings were replaced', async () => {
     const [source, here] = [await sites.start(), await sites.start()];
     const [right, wrong] = [source.broker.bootstrapServers, `127.0.0.1:${await freePort()}`];
