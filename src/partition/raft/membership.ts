@@ -560,6 +560,9 @@ export class RaftMembership implements MemberOwner {
       this.#announcedTerm = node.term;
       this.#listener?.onLeading(node.term);
       this.#respondToWaiting(null);
+    } else if (this.#waiting.length > 0 && this.#isReady(node) && !node.isHandingOver) {
+      // A transfer was given up.
+      this.#respondToWaiting(null);
     }
     if (this.#confirmations?.answer(appliedIndex) === true) this.#owner.mark();
   }

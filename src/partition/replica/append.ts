@@ -108,8 +108,8 @@ const SHARED_PART_MIN = 5;
 /** The topic's codec has made the batch several times as large as what its request is charged for. */
 const isExpanded = (batch: Buffer, { records }: AppendRequest): boolean => batch.length > 4 * records.length;
 
-/** Longer than a transfer of leadership takes, and too short for a client to notice. */
-const HELD_MS_MAX = 200;
+/** Covers a transfer on a slow disk or a busy machine. Without a leader hint, franz-go would wait up to five seconds. */
+const HELD_MS_MAX = 1_000;
 
 /** An error response that is held until the next leader is known. */
 class DelayedRejection extends Deadline {

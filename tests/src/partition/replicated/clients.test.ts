@@ -203,6 +203,30 @@ test('during a transfer, earlier batches are acknowledged and parked fetches hea
   expect([shown(taken.value!), leaderId]).toEqual(['NONE 1', 2]);
 });
 
+// Without a leader hint, franz-go's producer waits up to five seconds for its next refresh of the metadata.
+test('a batch that arrives during a transfer on slow disks is rejected when the next leader is known', () => {
+  const cluster = started();
+  const leader = cluster.replica(1);
+  const untilMs = cluster.world.scheduler.nowMs + 500;
+  for (const nodeId of [1, 2, 3]) cluster.node(nodeId).machine.disk.faults.stuckUntilMs = untilMs;
+  expect(leader.transferLeadership(2)).toBe(true);
+  const rejected = cluster.request(leader, textBatch('b=2'));
+  cluster.until(() => rejected.value != null);
+  expect([errorName(rejected.value!.errorCode), leader.leaderId]).toEqual(['NOT_LEADER_OR_FOLLOWER', 2]);
+});
+
+test('such a batch is rejected as soon as the transfer is given up', () => {
+  const cluster = started();
+  const leader = cluster.replica(1);
+  cluster.node(2).machine.disk.faults.isStalled = true;
+  cluster.request(leader, textBatch('b=2'));
+  expect(leader.transferLeadership(2)).toBe(true);
+  const rejected = cluster.request(leader, textBatch('c=3'));
+  cluster.until(() => !leader.isHandingOver);
+  cluster.pass(20);
+  expect([errorName(rejected.value!.errorCode), leader.leaderId]).toEqual(['NOT_LEADER_OR_FOLLOWER', 1]);
+});
+
 test('a new leader whose disk delays its first commit hands over to a follower that has its whole log', () => {
   const cluster = started();
   cluster.crash(3, 'process');
