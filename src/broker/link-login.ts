@@ -14,6 +14,7 @@ import {
   SaslHandshakeResponse,
   type ValueOf,
 } from '../../protocol';
+import { LINK_CLIENT_ID } from '../cluster/hello';
 import type { Host, Network, Stream, StreamHandler, Timer } from '../host/host';
 import { type ClientExchange, clientExchange, SaslError, type SaslLogin } from '../security/sasl/client';
 
@@ -138,7 +139,7 @@ class LoggingIn implements StreamHandler {
   }
 
   #send<F extends Fields>(message: Message<F>, version: number, body: InputOf<Message<F>>): void {
-    const header = { correlationId: 0, clientId: 'link' };
+    const header = { correlationId: 0, clientId: LINK_CLIENT_ID };
     this.#stream!.write(encodeRequest(message, version, header, body), () => {});
   }
 

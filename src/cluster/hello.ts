@@ -63,6 +63,17 @@ export function isHello(frame: Frame): boolean {
   return frame.buffer.length >= 4 && peekApi(frame.buffer).apiKey === HELLO_API_KEY;
 }
 
+/** The client id of the SASL requests that precede a hello. */
+export const LINK_CLIENT_ID = 'link';
+const CLIENT_ID_AT = 8;
+
+/** Whether a request has that client id. Any client can claim it. */
+export function isFromLink({ buffer }: Frame): boolean {
+  const endAt = CLIENT_ID_AT + 2 + LINK_CLIENT_ID.length;
+  if (buffer.length < endAt || buffer.readInt16BE(CLIENT_ID_AT) !== LINK_CLIENT_ID.length) return false;
+  return buffer.toString('latin1', CLIENT_ID_AT + 2, endAt) === LINK_CLIENT_ID;
+}
+
 export function encodeHello(hello: Hello): Buffer {
   const client = `node-${hello.nodeId}`;
   const body = JSON.stringify(hello);

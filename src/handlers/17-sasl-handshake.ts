@@ -20,7 +20,8 @@ const MECHANISM_LENGTH_MAX = 100;
  * Behaviour: selects a mechanism for authentication or re-authentication (KIP-368). A connection may
  * re-authenticate at most once a second. If the mechanism is not enabled, the broker lists the enabled ones
  * and closes the connection. A listener without SASL returns ILLEGAL_SASL_STATE, so that a client with a
- * password fails at once and can report why.
+ * password fails at once and can report why. OAUTHBEARER gets no response while the broker cannot download its
+ * first keys: clients retry a closed connection.
  * Versions: after v0 tokens are sent without a request header, after v1 by SaslAuthenticate.
  */
 export const saslHandshake: Handler<SaslHandshakeRequest, Response> = {
@@ -28,9 +29,14 @@ export const saslHandshake: Handler<SaslHandshakeRequest, Response> = {
   handle({ mechanism }, { broker, connection, header }) {
     const { sasl } = connection.session;
     if (sasl === null) return { response: { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] } };
-    const { closes, errorCode, mechanisms } = sasl.handshake(mechanism, header.apiVersion);
+    const { closes, errorCode, mechanisms, obstacle } = sasl.handshake(mechanism, header.apiVersion);
+    const { remoteAddress } = connection;
+    if (obstacle !== undefined) {
+      const message = `Closing the connection from ${remoteAddress}: ${obstacle}`;
+      logEvent(broker.logger, 'warn', { kind: 'authentication-failed' }, message, undefined, remoteAddress);
+      return { response: 'close' };
+    }
     if (closes) {
-      const { remoteAddress } = connection;
       const reason =
         mechanism === PROBE_MECHANISM
           ? 'the client did not authenticate'

@@ -4,6 +4,7 @@ import {
   type SaslAuthenticateRequest,
   type SaslAuthenticateResponse,
 } from '../../protocol';
+import { LINK_CLIENT_ID } from '../cluster/hello';
 import type { TokenResponse } from '../security/listeners/session';
 import { logEvent } from '../telemetry/events';
 import { asIs, delayed } from './delayed';
@@ -17,11 +18,12 @@ type Response = InputOf<typeof SaslAuthenticateResponse>;
  * Behaviour: processes one token of the exchange that SaslHandshake has started. After a failure, the broker
  * waits for `connection.failed.authentication.delay.ms`, responds, and closes the connection. The message
  * does not reveal whether the user exists. A request outside an exchange gets ILLEGAL_SASL_STATE.
+ * A credential that may be newer than the broker's keys or users gets no response, so that the client retries.
  * Versions: v1 session lifetime.
  */
 export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {
   apiKey: 36,
-  handle({ authBytes }, { broker, connection }) {
+  handle({ authBytes }, { broker, connection, header }) {
     const { sasl } = connection.session;
     if (sasl?.isExchanging !== true)
       return {
@@ -34,7 +36,7 @@ export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {
     const subject = { kind: 'authentication-failed', clientId: activity?.shortClientId ?? '' } as const;
     const warn = (message: string, fields?: object): void =>
       logEvent(broker.logger, 'warn', subject, message, fields, remoteAddress);
-    const responseOf = (reply: TokenResponse): Response | Promise<Response> => {
+    const responseOf = (reply: TokenResponse): Response | Promise<Response | 'close'> => {
       const { errorCode, errorMessage, failure, lifetimeMs, rejection, token } = reply;
       if (rejection !== undefined) warn(`Rejected the token from ${remoteAddress}: ${rejection}`);
       const response = { errorCode, errorMessage, authBytes: token, sessionLifetimeMs: lifetimeMs };
@@ -42,10 +44,12 @@ export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {
       warn(`Closing the connection from ${remoteAddress}: ${failure}`, {
         problem: 'sasl-authentication-failed',
       });
-      return delayed((respond) => {
+      // Another broker retries in any case, and reports the error to its operator.
+      const isSilent = reply.isUndecided === true && header.clientId !== LINK_CLIENT_ID;
+      return delayed<Response | 'close'>((respond) => {
         broker.host.monotonic.after(
           sasl.failureDelayMs,
-          respond(() => ({ ...response, cause: failure })),
+          respond(() => (isSilent ? 'close' : { ...response, cause: failure })),
         );
       });
     };

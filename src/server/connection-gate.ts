@@ -3,7 +3,7 @@
  * the stream's bytes to a `Connection`, or to a link once the client has turned out to be another broker.
  */
 import { type Frame, peekApi } from '../../protocol';
-import { HELLO_API_KEY, isHello } from '../cluster/hello';
+import { HELLO_API_KEY, isFromLink, isHello } from '../cluster/hello';
 import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
 import type { Stream, StreamHandler } from '../host/host';
 import { isAuthenticated, type TokenResponse } from '../security/listeners/session';
@@ -106,12 +106,19 @@ export class ConnectionGate implements StreamHandler, Gate, PendingConnection {
   divert(frame: Frame): boolean {
     if (this.#handOver(frame)) return true;
     if (this.isHeld && this.context.maybeAdmitHealthCheck(this, frame.buffer)) this.isHeld = false;
-    this.mayBeBroker = this.isExempt(frame);
+    this.mayBeBroker = this.#isLogin(frame);
     return false;
   }
 
-  /** Other brokers authenticate before this one is open to clients, and regardless of connection limits. */
-  isExempt({ buffer }: Frame): boolean {
+  /**
+   * Other brokers authenticate before this one is open to clients, and regardless of connection limits. A client that
+   * begins with a login waits, because its user may be in metadata that this broker has not got yet.
+   */
+  isExempt(frame: Frame): boolean {
+    return this.#isLogin(frame) && isFromLink(frame);
+  }
+
+  #isLogin({ buffer }: Frame): boolean {
     const { sasl } = this.info.session;
     if (!this.mayBeBroker || !this.context.acceptPeer) return false;
     if (sasl === null || sasl.takesBareTokens || buffer.length < 4) return false;

@@ -6,6 +6,8 @@ export type Verification =
   | { readonly user: string; readonly endsMs: number | null }
   /** @param failure  For the log. It never contains a password or a token. */
   | { readonly failure: string }
+  /** The credential may be valid, but this server cannot tell now. The text is for the log. */
+  | { readonly undecided: string }
   /** The password is right, but its user may not use this port. */
   | { readonly forbidden: string }
   /** Too many passwords are waiting to be hashed. */

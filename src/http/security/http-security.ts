@@ -170,11 +170,13 @@ export class HttpSecurity {
       sendError(response, 42901, 'Too many passwords are waiting to be verified');
     } else if ('forbidden' in result) sendError(response, 40301, result.forbidden);
     else {
-      this.#logFailure(address, result.failure);
+      this.#logFailure(address, 'failure' in result ? result.failure : result.undecided);
       // The delay slows down guessing, as on a SASL listener.
       const timer = setTimeout(() => {
         this.#delayed.delete(timer);
-        this.#challenge(response, 'Authentication failed');
+        if ('failure' in result) return this.#challenge(response, 'Authentication failed');
+        response.setHeader('retry-after', '1');
+        sendError(response, 50301, 'The credentials cannot be verified now');
       }, this.#options.failureDelayMs);
       this.#delayed.add(timer);
     }

@@ -78,5 +78,6 @@ function send(exchange: Exchange, message: string): Promise<Step> {
 
 function resultOf(step: Step): Verification {
   if (step.kind === 'done') return { user: step.user, endsMs: step.endsMs };
+  if (step.kind === 'undecided') return { undecided: step.reason };
   return { failure: step.kind === 'failed' ? step.reason : (step.rejection ?? 'the exchange is incomplete') };
 }

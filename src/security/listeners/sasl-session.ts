@@ -110,6 +110,8 @@ export class SaslSession implements ClientSession, SaslDialogue {
     const mechanism = mechanisms.get(name);
     if (mechanism === undefined)
       return { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms: known, closes: true };
+    const obstacle = mechanism.obstacle?.() ?? null;
+    if (obstacle !== null) return { errorCode: ErrorCode.NONE, mechanisms: known, closes: true, obstacle };
     if (isAgain && name !== this.#mechanism) this.#doom = `it has changed from ${this.#mechanism} to ${name}`;
     this.#mechanism = name;
     this.#exchange = mechanism.begin();
@@ -119,18 +121,20 @@ export class SaslSession implements ClientSession, SaslDialogue {
   }
 
   authenticate(token: Buffer): TokenResponse | Deferred<TokenResponse> {
-    if (this.#doom !== null) return this.#fail({ kind: 'failed', message: null, reason: this.#doom });
+    if (this.#doom !== null) return this.#fail({ message: null, reason: this.#doom });
     return mapResult(this.#exchange!.take(token), (step: Step) => this.#apply(step));
   }
 
   #apply(step: Step): TokenResponse {
     if (step.kind === 'failed') return this.#fail(step);
+    if (step.kind === 'undecided')
+      return { ...this.#fail({ message: null, reason: step.reason }), isUndecided: true };
     const response = { errorCode: ErrorCode.NONE, errorMessage: null, token: step.token, failure: null };
     if (step.kind === 'goes-on') return { ...response, lifetimeMs: 0, rejection: step.rejection };
     const { name } = this.principal;
     if (this.principal !== anonymous && name !== step.user) {
       const message = `Cannot change principals during re-authentication from User.${name}: User.${step.user}`;
-      return this.#fail({ kind: 'failed', message: message, reason: message });
+      return this.#fail({ message, reason: message });
     }
     if (this.principal === anonymous) this.principal = { type: 'User', name: step.user };
     this.isByToken = step.isByToken === true;
@@ -154,7 +158,7 @@ export class SaslSession implements ClientSession, SaslDialogue {
     return Math.floor(lifetimeMs);
   }
 
-  #fail({ message, reason }: Extract<Step, { kind: 'failed' }>): TokenResponse {
+  #fail({ message, reason }: { readonly message: string | null; readonly reason: string }): TokenResponse {
     this.hasFailed = true;
     const again = this.principal === anonymous ? 'authentication' : 're-authentication';
     return {

@@ -19,6 +19,8 @@ export interface HandshakeResponse {
   readonly errorCode: ErrorCode;
   readonly mechanisms: readonly string[];
   readonly closes: boolean;
+  /** If set, the client gets no response, and its connection closes. See `Mechanism.obstacle`. */
+  readonly obstacle?: string;
 }
 
 export interface TokenResponse {
@@ -29,6 +31,8 @@ export interface TokenResponse {
   readonly lifetimeMs: number;
   /** For the log, if authentication failed. The connection is then closed. */
   readonly failure: string | null;
+  /** The credential may be valid. The client gets no response, and so retries. */
+  readonly isUndecided?: boolean;
   /** For the log, if the credential is rejected but the connection stays open until the client acknowledges that. */
   readonly rejection?: string | undefined;
 }

@@ -23,7 +23,12 @@ export type Step =
       readonly message: string | null;
       /** For the broker's log. */
       readonly reason: string;
-    };
+    }
+  /**
+   * The credential is not accepted, but may be valid: the broker lacks the keys or users to tell. Clients give up after a
+   * failed authentication, so they must get something that they retry.
+   */
+  | { readonly kind: 'undecided'; readonly reason: string };
 
 /** A result that is not ready yet. Call it once; it calls `done` once, later. */
 export type Deferred<T> = (done: (value: T) => void) => void;

@@ -31,7 +31,7 @@ type Bundled = 'decodeJwt' | 'decodeProtectedHeader' | 'errors' | 'jwtVerify' | 
 export const jose = (): Pick<typeof import('jose'), Bundled> => require('jose');
 
 /**
- * Calls `done` once, later. An unexpected error rejects the token.
+ * Calls `done` once, later. An unexpected error, such as a shortage of memory, leaves the token undecided.
  *
  * @param nowMs  Wall clock.
  */
@@ -43,7 +43,7 @@ export function verifyToken(
   done: (result: TokenResult) => void,
 ): void {
   verify(token, keys, rules, nowMs).then(done, (error: Error) =>
-    done({ reason: `the token cannot be verified: ${shown(error.message)}`, isUnexpected: true }),
+    done({ reason: `the token cannot be verified: ${shown(error.message)}`, isUndecided: true }),
   );
 }
 
@@ -80,7 +80,8 @@ async function verify(
       if (!(error instanceof errors.JWSSignatureVerificationFailed)) return { reason: reasonOf(error) };
     }
   }
-  return { reason: 'the signature of the token is wrong' };
+  // Some providers give a new key no id, or that of the old one.
+  return { reason: 'the signature of the token is wrong', isKeyMissing: true };
 }
 
 /** For tokens without a signature, which clients make themselves. */

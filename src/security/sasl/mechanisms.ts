@@ -24,6 +24,8 @@ import { ScramExchange } from './scram-exchange';
 
 export interface Mechanism {
   begin(): Exchange;
+  /** Why no credential can be checked now; null if they can. KafkaJS retries a login only if it ends before its first token. */
+  obstacle?(): string | null;
   /** Session age at which the client must re-authenticate; 0: never. */
   readonly sessionMsMax: number;
 }
@@ -35,6 +37,8 @@ export interface MechanismOptions {
   credentialOf(mechanism: ScramMechanism, user: string): ScramCredential | undefined;
   /** The stored users, which the decoys for unknown users imitate. */
   scramUsers?(): ScramUsers | undefined;
+  /** This broker may have missed new users, passwords and delegation tokens. */
+  isOutdated?(): boolean;
   /** If omitted, there are no delegation tokens. */
   tokenOf?(mechanism: ScramMechanism, id: string): TokenLogin | undefined;
 }
@@ -75,7 +79,7 @@ export function mechanismsOf(
     for (const name of new Set(names)) {
       const value = settingOf(config, listenerName, name);
       byName.set(name, {
-        begin: beginnerOf({ listenerName, name, value, validators, decoys }, options),
+        ...exchangesOf({ listenerName, name, value, validators, decoys }, options),
         sessionMsMax: Math.max(0, integerValue(value('connections.max.reauth.ms') ?? '0')),
       });
     }
@@ -104,12 +108,15 @@ interface MechanismContext {
   readonly validators: OAuthValidator[];
 }
 
-function beginnerOf(context: MechanismContext, options: MechanismOptions): () => Exchange {
+function exchangesOf(context: MechanismContext, options: MechanismOptions): Omit<Mechanism, 'sessionMsMax'> {
   const { listenerName, name, value } = context;
   if (name === OAUTHBEARER) {
     const validator = oauthValidator(oauthOptionsOf(listenerName, options));
     context.validators.push(validator);
-    return () => new OAuthBearerExchange(validator.validate);
+    return {
+      begin: () => new OAuthBearerExchange(validator.validate),
+      obstacle: () => validator.obstacle?.() ?? null,
+    };
   }
   const handler = value('sasl.server.callback.handler.class')?.trim() ?? '';
   if (handler !== '')
@@ -124,12 +131,13 @@ function beginnerOf(context: MechanismContext, options: MechanismOptions): () =>
       decoys: context.decoys,
       credentialOf: (user: string) => credentialOf(name, user),
       tokenOf: (id: string) => tokenOf?.(name, id),
+      isOutdated: () => options.isOutdated?.() === true,
     };
-    return () => new ScramExchange(scram);
+    return { begin: () => new ScramExchange(scram) };
   }
   const passwords = passwordsIn(optionsOf(loginModules(context, options), PLAIN_MODULE));
   if (passwords.size === 0) options.logger.warn(`Listener ${context.listenerName}: PLAIN has no users`);
-  return () => plainExchange(passwords);
+  return { begin: () => plainExchange(passwords) };
 }
 
 const USER_PREFIX = 'user_';

@@ -11,8 +11,8 @@ export type TokenResult =
       readonly missingScope?: string;
       /** The token may be signed with a key that the broker has not fetched yet. */
       readonly isKeyMissing?: true;
-      /** The validator itself failed. */
-      readonly isUnexpected?: true;
+      /** The validator itself failed, or could not get the keys. The token may be valid. */
+      readonly isUndecided?: true;
     };
 
 export type TokenValidator = (token: string) => TokenResult | Deferred<TokenResult>;
@@ -41,6 +41,7 @@ export class OAuthBearerExchange implements Exchange {
   }
 
   #stepAfter(result: TokenResult, { authorizationId }: FirstMessage): Step {
+    if ('isUndecided' in result) return { kind: 'undecided', reason: result.reason };
     if ('reason' in result) return this.#reject(result);
     const { endsMs, user } = result;
     if (authorizationId !== '' && authorizationId !== user) {

@@ -6,9 +6,10 @@ import type { Logger } from '../../telemetry/logger';
 import { withoutUserInfo } from '../../text/url';
 import { RefusedSettingError } from '../refused-setting';
 import { readClientTls } from '../tls/client-settings';
-import { checkUnsecuredToken, type TokenRules, type UnsecuredRules, verifyToken } from './jwt';
+import { checkUnsecuredToken, type TokenRules, type UnsecuredRules } from './jwt';
 import { KeySource, type KeySourceOptions } from './key-source';
 import type { TokenValidator } from './oauth-bearer';
+import { NO_KEYS, signedTokenValidator } from './signed-tokens';
 
 export interface OAuthOptions {
   readonly listenerName: string;
@@ -22,6 +23,8 @@ export interface OAuthOptions {
 
 export interface OAuthValidator {
   readonly validate: TokenValidator;
+  /** See `Mechanism`. */
+  obstacle?(): string | null;
   close(): void;
 }
 
@@ -55,12 +58,8 @@ export function oauthValidator(options: OAuthOptions): OAuthValidator {
   const rules = tokenRules(value);
   const source = startKeySource(options);
   return {
-    validate: (token) => (done) =>
-      verifyToken(token, source.keys, rules, host.brokerTime.nowMs(), (result) => {
-        if ('isKeyMissing' in result) source.missed();
-        if ('isUnexpected' in result) logger.error(`Listener ${listenerName}: ${result.reason}`);
-        done(result);
-      }),
+    validate: signedTokenValidator(source, rules, host.brokerTime),
+    obstacle: () => (source.isUnavailable ? NO_KEYS : null),
     close: () => source.close(),
   };
 }
@@ -74,16 +73,19 @@ export function requireBuiltIn(value: OAuthOptions['value'], key: string, classe
 function startKeySource(options: OAuthOptions): KeySource {
   const { host, logger, value } = options;
   const text = value(URL_KEY)?.trim() ?? '';
-  const integer = (key: string): number => integerValue(value(key)!);
+  const atLeast = (min: number, name: string): number => {
+    const key = `sasl.oauthbearer.jwks.endpoint.${name}`;
+    const ms = integerValue(value(key)!);
+    if (ms >= min || /^file:/i.test(text)) return ms;
+    throw new RefusedSettingError(`${key}=${ms}: expected at least ${min}`);
+  };
+  const intervals = {
+    refreshMs: atLeast(1, 'refresh.ms'),
+    retryMs: atLeast(0, 'retry.backoff.ms'),
+    retryMsMax: atLeast(0, 'retry.backoff.max.ms'),
+  };
   try {
-    const source = new KeySource({
-      ...locate(KEY_SET, options),
-      host,
-      logger,
-      refreshMs: integer('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
-      retryMs: integer('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
-      retryMsMax: integer('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
-    });
+    const source = new KeySource({ ...locate(KEY_SET, options), ...intervals, host, logger });
     source.start();
     return source;
   } catch (error) {

@@ -21,6 +21,8 @@ export interface ScramOptions {
   credentialOf(user: string): ScramCredential | undefined;
   /** Looks up the login of a delegation token. */
   tokenOf(id: string): TokenLogin | undefined;
+  /** See `MechanismOptions`. */
+  isOutdated?(): boolean;
 }
 
 const NONCE_BYTES = 24;
@@ -77,7 +79,11 @@ export class ScramExchange implements SyncExchange {
       return failed('its final message has the wrong nonce');
     const exchange = `${first.bare},${answer},${final.withoutProof}`;
     const isRight = isProven(mechanism, credential, exchange, final.proof);
-    if (!isKnown || !isRight) return failed(`user ${shown(first.user)} or the password is wrong`);
+    if (!isKnown || !isRight) {
+      const reason = `user ${shown(first.user)} or the password is wrong`;
+      if (this.#options.isOutdated?.() !== true) return failed(reason);
+      return { kind: 'undecided', reason: `${reason}, or newer than the metadata of this broker` };
+    }
     const signature = serverSignature(mechanism, credential, exchange).toString('base64');
     const done = { kind: 'done', token: Buffer.from(`v=${signature}`) } as const;
     if (login === undefined) return { ...done, user: first.user, endsMs: null };

@@ -76,7 +76,7 @@ export async function verified(token: string, keys: readonly SigningKey[]): Prom
   const result = await new Promise<TokenResult>((resolve) =>
     verifyToken(token, keys, RULES, NOW_MS, resolve),
   );
-  if ('isUnexpected' in result) assert.fail(result.reason);
+  if ('isUndecided' in result) assert.fail(result.reason);
   return result;
 }
 

@@ -69,6 +69,7 @@ export class Logins {
     const credentials = credentialsOf(services, user);
     const result = await users.verifyPassword!(user, password, address);
     if ('isBusy' in result) throw new ConsoleError('busy', 'Too many passwords are waiting to be verified');
+    if ('undecided' in result) throw new ConsoleError('busy', 'The password cannot be verified now');
     if (!('user' in result)) {
       const message = `Failed authentication with ${address} on the console: ${'failure' in result ? result.failure : result.forbidden}`;
       logEvent(

@@ -1,4 +1,4 @@
-// One broker with three listeners; each test opens an HTTP port with other settings of its own.
+// One broker with four listeners; each test opens an HTTP port with other settings of its own.
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -22,6 +22,7 @@ import { certificatePath, certificateText } from '../../../support/certificates'
 import { lineLogger } from '../../../support/fixtures';
 import { httpRequest } from '../../../support/http-request';
 import { jwkOf, signedJwt } from '../../../support/jwt';
+import { freePort } from '../../../support/ports';
 import { PLAIN } from '../../../support/secured-listener';
 
 const folder = mkdtempSync(join(tmpdir(), 'pyralog-http-security-'));
@@ -39,12 +40,15 @@ beforeAll(async () => {
     host: nodeHost(new MemoryDisk((run) => void setImmediate(run))),
     logger: lineLogger(log),
     config: defaultBrokerConfig({
-      listeners: 'OPEN://127.0.0.1:0,USERS://127.0.0.1:0,CERTIFICATES://127.0.0.1:0',
-      'listener.security.protocol.map': 'OPEN:PLAINTEXT,USERS:SASL_PLAINTEXT,CERTIFICATES:SSL',
+      listeners: 'OPEN://127.0.0.1:0,NO_KEYS://127.0.0.1:0,USERS://127.0.0.1:0,CERTIFICATES://127.0.0.1:0',
+      'listener.security.protocol.map':
+        'OPEN:PLAINTEXT,NO_KEYS:SASL_PLAINTEXT,USERS:SASL_PLAINTEXT,CERTIFICATES:SSL',
       'inter.broker.listener.name': 'OPEN',
       'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER',
       'listener.name.users.plain.sasl.jaas.config': `${PLAIN} user_paula="sécret:1";`,
       'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(keys).href,
+      'listener.name.no_keys.sasl.enabled.mechanisms': 'OAUTHBEARER',
+      'listener.name.no_keys.sasl.oauthbearer.jwks.endpoint.url': `http://127.0.0.1:${await freePort()}`,
       'sasl.oauthbearer.expected.audience': 'kafka',
       'sasl.oauthbearer.expected.issuer': 'issuer',
       'connection.failed.authentication.delay.ms': '0',
@@ -119,6 +123,14 @@ test('closing a port drops a connection that has not completed its handshake', a
   server.close().closeAllConnections();
   await once(socket, 'close');
   expect(socket.bytesRead).toBe(0);
+});
+
+test('while the identity provider is down, a token gets a status that clients retry', async () => {
+  const send = await openPort({ 'registry.security.listener': 'NO_KEYS' });
+  expect(await send({ headers: { authorization: bearer({}) } })).toMatchObject({
+    status: 503,
+    headers: { 'retry-after': '1' },
+  });
 });
 
 test('a port is anonymous only on request, with a warning', async () => {
