@@ -59,6 +59,7 @@ seeded nightly/sim-cluster sim-brokers 1800 seeds 'npm run -s sim -- brokers' '-
 seeded nightly/sim-general sim-general 3000 seeds 'npm run -s sim -- general' '--seeds 12 --workers 1' '--seeds 800 --first $FIRST_SEED --coverage'
 seeded nightly/sim-features sim-shares 1800 seeds 'npm run -s sim -- shares' '--seeds 2 --workers 1' '--seeds 12 --first $FIRST_SEED'
 seeded nightly/sim-features sim-storage 1800 seeds 'npm run -s sim -- storage' '--seeds 120 --workers 1' '--seeds 500 --first $FIRST_SEED'
+seeded nightly/sim-features sim-storage-descriptors 1800 seeds 'npm run -s sim -- storage --few-descriptors' '--seeds 40 --workers 1' '--seeds 500 --first $FIRST_SEED'
 seeded nightly/sim-cluster sim-liveness 1800 seeds 'npm run -s sim -- liveness' '--seeds 5 --workers 1' '--seeds 40 --first $FIRST_SEED'
 seeded nightly/sim-cluster sim-operator 1800 seeds 'npm run -s sim -- operator' '--seeds 6 --workers 1' '--seeds 50 --first $FIRST_SEED'
 seeded nightly/sim-features sim-copies 1800 seeds 'npm run -s sim -- copies' '--seeds 1 --workers 1' '--seeds 6 --first $FIRST_SEED'
@@ -197,7 +198,7 @@ everywhere=(test check)
 product=("${everywhere[@]}" test-slow test-longest)
 with_clients=("${product[@]}" configs differential clients)
 when 'protocol/' "${with_clients[@]}" fuzz cost
-when 'storage/' "${product[@]}" sim-storage sim-general chaos-storage fsync upgrade cost
+when 'storage/' "${product[@]}" sim-storage sim-storage-descriptors sim-general chaos-storage fsync upgrade cost
 when 'raft/|src/(partition|cluster|metadata)/' "${product[@]}" sim-{raft,partition,links,general,brokers,liveness,operator} upgrade cost
 when 'src/(base|host)/' "${with_clients[@]}" package sim-general chaos-storage fsync cost
 when 'src/broker/' "${with_clients[@]}" sim-{general,brokers,liveness,operator} upgrade cost

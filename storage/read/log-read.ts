@@ -146,8 +146,8 @@ export class LogFileReader implements LogReader {
   }
 
   closeFiles({ dataPath, rowsPath }: Segment): void {
-    this.files.forget(dataPath);
-    this.files.forget(rowsPath);
+    this.files.close(dataPath);
+    this.files.close(rowsPath);
   }
 
   readEntries(log: Log, fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void {

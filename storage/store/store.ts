@@ -97,7 +97,11 @@ export class Store implements LogStore {
       freeSpace: (done) => this.#recycled.clear(done),
       unwrittenSizeBytes: () => this.#commit.pendingSizeBytes + this.#memory.unwrittenSizeBytes,
     });
-    const files = new FilePool(disk, disk.openFilesMax ?? OPEN_FILES_MAX);
+    const files = new FilePool(disk, disk.openFilesMax ?? OPEN_FILES_MAX, gate, () => {
+      // A checkpoint syncs every changed file, and so fails the log at once.
+      checkpointer.want();
+      this.#commit.formIfIdle();
+    });
     this.#files = files;
     const journal = new Journal(disk, gate, this.#journalOptions(start, space));
     const slabSizeBytes = Math.min(slabSizeBytesMaxOf(lazySizeBytesMax), 2 * journal.writeSizeBytesMax);

@@ -190,6 +190,14 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     simulation,
   },
   {
+    name: 'closes a file with unsynced writes',
+    rule: 'synced before acknowledged',
+    file: 'storage/disk/file-pool.ts',
+    find: 'if (sizeBytes === 0 || pooled.isForgotten',
+    replace: 'if (sizeBytes >= 0 || pooled.isForgotten',
+    simulation: 'tests/sim/storage/storage.test.ts',
+  },
+  {
     name: 'writes a block without what stood before in it',
     rule: 'stored bytes stay as they are',
     file: 'storage/segments/extents.ts',

@@ -42,6 +42,8 @@ export interface DiskFaults {
   readErrorRate: number;
   writeErrorRate: number;
   syncErrorRate: number;
+  /** Of the closes of descriptors with unsynced writes. These are lost, and a later sync succeeds, as on NFS. */
+  closeErrorRate: number;
   /** An operation that takes a hundred times its usual time. */
   slowRate: number;
   /** Nothing completes before this moment. */
@@ -71,6 +73,7 @@ export function noDiskFaults(): DiskFaults {
     readErrorRate: 0,
     writeErrorRate: 0,
     syncErrorRate: 0,
+    closeErrorRate: 0,
     slowRate: 0,
     stuckUntilMs: 0,
     isStalled: false,
@@ -103,6 +106,7 @@ export interface DiskStatistics {
   readErrors: number;
   writeErrors: number;
   syncErrors: number;
+  closeErrors: number;
   fullErrors: number;
   slowOperations: number;
   flippedBits: number;
@@ -136,6 +140,7 @@ export function noDiskStatistics(): DiskStatistics {
     readErrors: 0,
     writeErrors: 0,
     syncErrors: 0,
+    closeErrors: 0,
     fullErrors: 0,
     slowOperations: 0,
     flippedBits: 0,

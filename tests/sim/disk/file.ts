@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import type { DiskErrorCode, DiskFile, Done } from '../../../storage/disk/disk';
 import type { SeededRandom } from '../random';
-import type { DiskStatistics } from './faults';
+import type { DiskFaults, DiskStatistics } from './faults';
 import { type FileImage, SECTOR_SIZE_BYTES } from './image';
 import type { Submission } from './operations';
 
@@ -17,6 +17,7 @@ const isZeros = (buffers: readonly Uint8Array[]): boolean =>
 /** What a file needs of its disk. */
 export interface FileHost {
   readonly random: SeededRandom;
+  readonly faults: DiskFaults;
   readonly statistics: DiskStatistics;
   opened(image: FileImage): void;
   /** Called when the close is submitted. The returned function is its effect. */
@@ -35,6 +36,7 @@ export interface FileHost {
 
 export class SimulatedFile implements DiskFile {
   #isOpen = true;
+  #hasUnsyncedWrites = false;
 
   constructor(
     readonly disk: FileHost,
@@ -68,6 +70,7 @@ export class SimulatedFile implements DiskFile {
       disk.assertAligned(position, buffers);
       if (!isZeros(buffers)) disk.statistics.directWrites++;
     } else disk.statistics.writes++;
+    this.#hasUnsyncedWrites = !this.isDirect;
     // The system may copy the bytes at any time before completion: this finds callers that change lent
     // memory.
     const early = disk.random.chance(0.5) ? Buffer.concat(buffers) : null;
@@ -96,6 +99,7 @@ export class SimulatedFile implements DiskFile {
     this.#assertOpen();
     const { disk, image, path } = this;
     disk.statistics.syncs++;
+    this.#hasUnsyncedWrites = false;
     const mark = image.mark();
     const effect = (): void => image.commit(mark);
     const failed = (): void => image.forget(mark, disk.random, disk.statistics);
@@ -117,12 +121,18 @@ export class SimulatedFile implements DiskFile {
   close(done: Done): void {
     this.#assertOpen();
     this.#isOpen = false;
-    this.disk.submit<void>({
-      operation: 'close',
-      path: this.path,
-      done,
-      effect: this.disk.closing(this.image),
-    });
+    const { disk, image, path } = this;
+    const closed = disk.closing(image);
+    const mark = image.mark();
+    const effect = (): DiskErrorCode | undefined => {
+      closed();
+      const rate = this.#hasUnsyncedWrites ? disk.faults.closeErrorRate : 0;
+      if (rate === 0 || !disk.random.chance(rate)) return undefined;
+      disk.statistics.closeErrors++;
+      image.forget(mark, disk.random, disk.statistics);
+      return 'EIO';
+    };
+    disk.submit<void>({ operation: 'close', path, done, effect });
   }
 
   #complete(position: number, bytes: Buffer): DiskErrorCode | undefined {

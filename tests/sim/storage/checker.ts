@@ -245,6 +245,7 @@ export function verifyBatch(
 function isExcused(requested: Requested, error: Error, isFaulty: boolean): boolean {
   if (requested.model.isDamaged && error instanceof CorruptEntryError) return true;
   if (isFaulty && 'code' in error && (error.code === 'EIO' || error.code === 'STORAGE_FAILED')) return true;
+  if (isFaulty && error.message.includes('EIO before the file was closed')) return true;
   return !isUnchanged(requested) && error instanceof OffsetOutOfRangeError;
 }
 

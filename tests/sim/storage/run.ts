@@ -25,6 +25,8 @@ export interface RunOptions {
   readonly isDamaged?: boolean;
   /** The disk has the file rules of Windows, and a virus scanner. */
   readonly isWindows?: boolean;
+  /** See `WorldOptions`. */
+  readonly hasFewDescriptors?: boolean;
 }
 
 /** Short, and damaged at the end. */
@@ -54,6 +56,7 @@ export function runStorage(options: RunOptions): RunReport {
   const world = new StorageWorld(options.seed, {
     isTracing: options.isTracing === true,
     isWindows: options.isWindows === true,
+    hasFewDescriptors: options.hasFewDescriptors === true,
     ...(options.load === undefined ? {} : { load: options.load }),
   });
   let failure: string | null = null;

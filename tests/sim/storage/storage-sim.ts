@@ -1,7 +1,8 @@
 /**
  * `npm run sim -- storage --seeds 20000`: runs seeds of the storage simulation on every core and compares
  * each with the model. `--seed 42 --trace` replays one, `--damage` makes short runs that all end with a
- * damaged file, and `--windows` applies the file rules of Windows with a virus scanner.
+ * damaged file, and `--windows` applies the file rules of Windows with a virus scanner. `--few-descriptors`
+ * makes the store close files all the time, on a disk whose `close` loses unsynced writes.
  * Exits with 1 when a seed fails or does not repeat itself.
  */
 import { runProgram, type SeedReport } from '../seed-program';
@@ -11,7 +12,12 @@ import { shrink } from './shrink';
 const LINES_SHOWN = 60;
 const DAMAGE = '--damage';
 const WINDOWS = '--windows';
-const shape = { ...(process.argv.includes(DAMAGE) && DAMAGE_RUN), isWindows: process.argv.includes(WINDOWS) };
+const FEW_DESCRIPTORS = '--few-descriptors';
+const shape = {
+  hasFewDescriptors: process.argv.includes(FEW_DESCRIPTORS),
+  ...(process.argv.includes(DAMAGE) && DAMAGE_RUN),
+  isWindows: process.argv.includes(WINDOWS),
+};
 
 function play(seed: number, isTracing: boolean): SeedReport {
   const { failure, lines, statistics, traceHash, ...counts } = runStorage({ seed, isTracing, ...shape });
@@ -37,4 +43,11 @@ async function explain(seed: number): Promise<readonly string[]> {
   ];
 }
 
-void runProgram({ file: __filename, seedsDefault: 2000, flags: [WINDOWS, DAMAGE], play, summary, explain });
+void runProgram({
+  file: __filename,
+  seedsDefault: 2000,
+  flags: [WINDOWS, DAMAGE, FEW_DESCRIPTORS],
+  play,
+  summary,
+  explain,
+});

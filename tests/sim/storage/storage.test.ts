@@ -12,6 +12,13 @@ test.each([1, 4])('they hold with the file rules of Windows and a virus scanner:
   expect(statistics.heldFiles).toBeGreaterThan(0);
 });
 
+test.each([1, 2, 3])(
+  'they hold if files are closed often, and a close loses unsynced writes: seed %d',
+  (seed) => {
+    expect(runStorage({ seed, hasFewDescriptors: true }).failure).toBeNull();
+  },
+);
+
 test('damaged data is never served or ignored', () => {
   for (const seed of KNOWN_DAMAGE_SEEDS) {
     const { failure } = runStorage({ seed, ...DAMAGE_RUN });

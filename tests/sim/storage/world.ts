@@ -38,6 +38,8 @@ export interface WorldOptions {
   /** Overrides of the drawn load: shrinking tries smaller ones. */
   readonly load?: Partial<StorageLoad>;
   readonly isWindows?: boolean;
+  /** Files are closed all the time, and every close of one with unsynced writes fails and loses them. */
+  readonly hasFewDescriptors?: boolean;
 }
 
 export class StorageWorld {
@@ -68,6 +70,7 @@ export class StorageWorld {
   /** Questions without an answer: all must be answered before the store is closed. */
   unanswered = 0;
   readonly isTracing: boolean;
+  readonly #openFilesMax: number | undefined;
   readonly #held = new Set<() => void>();
   #violation: Violation | null = null;
   /** The error that a disk may still return after its fault has ended, and when it ended. */
@@ -76,12 +79,13 @@ export class StorageWorld {
   constructor(seed: number, options: WorldOptions) {
     this.random = new SeededRandom(seed);
     this.isTracing = options.isTracing;
+    this.#openFilesMax = options.hasFewDescriptors ? 4 : undefined;
     this.load = { ...drawLoad(this.random.split()), ...options.load };
     this.payloads = new Payloads(this.random.split());
     this.disk = new SimulatedDisk({
       scheduler: this.scheduler,
       random: this.random.split(),
-      faults: noDiskFaults(),
+      faults: { ...noDiskFaults(), closeErrorRate: options.hasFewDescriptors ? 1 : 0 },
       alignmentBytes: this.load.alignmentBytes,
       windows: options.isWindows ? drawScanner(seed) : undefined,
     });
@@ -132,7 +136,10 @@ export class StorageWorld {
       };
     const timers = simulatedMonotonicClock(this.scheduler, lifetime);
     openLogStore(
-      retryingHeldFiles(disk, (delayMs, run) => void timers.after(delayMs, run)),
+      {
+        ...retryingHeldFiles(disk, (delayMs, run) => void timers.after(delayMs, run)),
+        openFilesMax: this.#openFilesMax,
+      },
       {
         identityIfNew,
         timers,

@@ -1,6 +1,7 @@
 import type { DescriptorShare } from '../../../src/base/descriptor-ledger';
-import type { DiskFile } from '../../../storage/disk/disk';
+import { DiskError, type DiskFile } from '../../../storage/disk/disk';
 import { FilePool, type Use } from '../../../storage/disk/file-pool';
+import { DiskGate } from '../../../storage/disk/gate';
 import { memoryDisk } from '../store-fixture';
 
 /** A pool over a disk that counts open files. */
@@ -8,6 +9,8 @@ function countedPool(openCountMax: number | DescriptorShare) {
   const { disk, queue } = memoryDisk();
   const open = disk.open.bind(disk);
   const counts = { now: 0, most: 0, opened: 0 };
+  const events: string[] = [];
+  const faults = { failsSync: false };
   disk.open = (path, options, done) => {
     open(path, options, (error, file) => {
       if (error === null) {
@@ -17,14 +20,80 @@ function countedPool(openCountMax: number | DescriptorShare) {
         const close = file.close.bind(file);
         file.close = (closed) => {
           counts.now--;
+          events.push(`close ${path}`);
           close(closed);
+        };
+        const sync = file.sync.bind(file);
+        file.sync = (synced) => {
+          events.push(`sync ${path}`);
+          sync(() => synced(faults.failsSync ? new DiskError('ENOSPC', 'sync', path) : null));
         };
       }
       done(error, file);
     });
   };
-  return { pool: new FilePool(disk, openCountMax), queue, counts };
+  const gate = new DiskGate({ nowMs: () => queue.nowMs, after: queue.after }, () => false);
+  const pool = new FilePool(disk, openCountMax, gate, () => events.push('failed'));
+  return { pool, queue, counts, events, faults };
 }
+
+describe('a file with unsynced writes', () => {
+  function written() {
+    const counted = countedPool(2);
+    const { events, pool, queue } = counted;
+    pool.use('a', true, (_error, file) => file.write(0, [Buffer.from('x')], () => pool.done('a')));
+    queue.settle();
+    const use = (): void =>
+      pool.use('a', false, (error) => {
+        events.push(error?.message ?? 'used');
+        if (error === null) pool.done('a');
+      });
+    return { ...counted, use };
+  }
+
+  test.each<[string, (pool: FilePool) => void]>([
+    ['it is evicted', (pool) => pool.use('b', true, () => {})],
+    ['descriptors are short', (pool) => pool.closeIdle()],
+    ['it is to be opened again', (pool) => pool.close('a')],
+  ])('is synced before it is closed because %s', (_reason, close) => {
+    const { events, pool, queue } = written();
+    close(pool);
+    queue.settle();
+    expect(events).toEqual(['sync a', 'close a']);
+  });
+
+  test('is not synced twice, nor before its deletion', () => {
+    const [synced, deleted] = [written(), written()];
+    synced.pool.use('a', false, (_error, file) => file.sync(() => synced.pool.done('a')));
+    synced.pool.close('a');
+    deleted.pool.forget('a');
+    for (const { queue } of [synced, deleted]) queue.settle();
+    expect([synced.events, deleted.events]).toEqual([['sync a', 'close a'], ['close a']]);
+  });
+
+  test('stays open for a user that arrives during that sync', () => {
+    const { events, pool, queue, use } = written();
+    pool.closeIdle();
+    use();
+    expect(events).toEqual(['sync a']);
+    queue.settle();
+    expect(events).toEqual(['sync a', 'used']);
+  });
+
+  test('fails every use after that sync has failed, until it is forgotten', () => {
+    const { events, faults, pool, queue, use } = written();
+    faults.failsSync = true;
+    pool.closeIdle();
+    use();
+    queue.settle();
+    use();
+    pool.forget('a');
+    use();
+    queue.settle();
+    const failure = 'sync a: EOTHER (ENOSPC before the file was closed)';
+    expect(events).toEqual(['sync a', 'close a', failure, 'failed', failure, 'used']);
+  });
+});
 
 test('an open file is used at once, and several uses open it only once', () => {
   const { pool, queue, counts } = countedPool(4);

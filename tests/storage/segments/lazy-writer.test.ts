@@ -81,11 +81,11 @@ function lazyWriter(): LazyWriter {
   const { disk, queue } = memoryDisk();
   const options = storeOptions(queue, { lines: [] });
   const arena = new Arena(disk, { slabSizeBytes: 4096, freeSizeBytesMax: 4096 });
-  const files = new FilePool(disk, 4);
+  const gate = new DiskGate(options.timers, () => false);
+  const files = new FilePool(disk, 4, gate, () => {});
   const memory = new LazyMemory(arena, 4096, 0);
   const recycled = new RecycledFiles(disk, files, { sizeBytesMin: 1, sizeBytesMax: 0, boot: 1 });
   const extents = new Extents(disk, 4096, options);
-  const gate = new DiskGate(options.timers, () => false);
   const space = new SpaceWatch(disk, gate, options, { freeSpace: () => {}, unwrittenSizeBytes: () => 0 });
   const parts = {
     directories: new LogDirectories(disk, () => true),
