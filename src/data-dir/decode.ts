@@ -11,7 +11,7 @@ import {
 import type { PlainRecord } from '../../protocol/batch';
 import { decodeMembership, renderMembership } from '../../raft';
 import { EntryKind, type LogEntry } from '../../storage';
-import { mirrorSecretKeys } from '../config/mirror-config';
+import { publicValueOf } from '../config/secret-configs';
 import { METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import { decodeLogStart } from '../partition/log/log-start';
 import { decodeProducerExpiry } from '../partition/producers/producer-snapshot';
@@ -40,12 +40,11 @@ const decoders: ReadonlyMap<string, Decode> = new Map<string, Decode>([
     (_key, value) => {
       if (value === null) return null;
       const record = decodeMetadataRecord(value);
-      if (
-        record.name === 'ConfigRecord' &&
-        mirrorSecretKeys.includes(record.value.name) &&
-        record.value.value !== null
-      )
-        return { name: record.name, key: null, value: { ...record.value, value: 'hidden' } };
+      if (record.name === 'ConfigRecord') {
+        const { name, resourceType, value: text } = record.value;
+        const shown = text === null ? null : (publicValueOf(resourceType, name, text) ?? 'hidden');
+        return { name: record.name, key: null, value: { ...record.value, value: shown } };
+      }
       const isSecret = record.name === 'UserScramCredentialRecord';
       return { name: record.name, key: null, value: isSecret ? withoutSecrets(record.value) : record.value };
     },
@@ -70,7 +69,9 @@ export function decodedRecord(topic: string, record: PlainRecord, isControl: boo
     return decoded === null ? null : (plain(decoded) as Decoded);
   } catch (error) {
     const { message } = error as Error;
-    return { name: `unreadable (${message})`, key: bytesText(record.key), value: bytesText(record.value) };
+    // Any record of the metadata may be one with a secret.
+    const value = topic === METADATA_TOPIC_NAME ? 'hidden' : bytesText(record.value);
+    return { name: `unreadable (${message})`, key: bytesText(record.key), value };
   }
 }
 

@@ -1,8 +1,6 @@
 /** Removes secrets from recorded requests. */
 
-import { ResourceType } from '../../client/admin/configs';
-import { isSensitiveKey } from '../../config/dynamic-broker-keys';
-import { MIRROR_RESOURCE_TYPE, mirrorSecretKeys } from '../../config/mirror-config';
+import { publicValueOf } from '../../config/secret-configs';
 import type { JsonObject } from './readable';
 
 const HIDDEN = '[hidden]';
@@ -13,19 +11,22 @@ const each = (list: unknown, change: (element: JsonObject) => JsonObject): reado
 /** Returns the body with its secrets replaced, or null if it has none. SASL requests are not recorded at all. */
 export function withoutSecrets(api: string, body: JsonObject): JsonObject | null {
   let isHidden = false;
-  const hide = (object: JsonObject, field: string): JsonObject => {
+  const hide = (object: JsonObject, field: string, shown = HIDDEN): JsonObject => {
     isHidden = true;
-    return { ...object, [field]: HIDDEN };
+    return { ...object, [field]: shown };
   };
-  const hideSetting = (config: JsonObject): JsonObject =>
-    config.value !== null && isSensitiveKey(config.name as string) ? hide(config, 'value') : config;
-  const hideOfMirror = (config: JsonObject): JsonObject =>
-    mirrorSecretKeys.includes(config.name as string) ? hide(config, 'value') : config;
-  const hideSettings = (resource: JsonObject): JsonObject => {
-    const isMirror = resource.resourceType === MIRROR_RESOURCE_TYPE;
-    if (!isMirror && resource.resourceType !== ResourceType.broker) return resource;
-    return { ...resource, configs: each(resource.configs, isMirror ? hideOfMirror : hideSetting) };
-  };
+  const hideSettings = (resource: JsonObject): JsonObject => ({
+    ...resource,
+    configs: each(resource.configs, (config) => {
+      if (config.value === null) return config;
+      const shown = publicValueOf(
+        resource.resourceType as number,
+        config.name as string,
+        config.value as string,
+      );
+      return shown === config.value ? config : hide(config, 'value', shown ?? HIDDEN);
+    }),
+  });
   let result = body;
   if (api === 'AlterConfigs' || api === 'IncrementalAlterConfigs')
     result = { ...body, resources: each(body.resources, hideSettings) };
