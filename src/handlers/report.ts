@@ -65,6 +65,7 @@ const reporters: Reporters = {
     nodeId: broker.nodeId,
     listener: connection.listenerName,
   }),
+  'schema-id-floor': (_query, { broker }) => broker.host.idFloors?.schemaId ?? 0,
   clients: ({ topic }, context) => (seesCluster(context) ? reportClients(topic, context) : null),
   status: (_query, context) => (seesCluster(context) ? reportStatus(context) : null),
   memory: (_query, context) => (seesCluster(context) ? reportMemory(context) : null),

@@ -57,7 +57,7 @@ export interface IssuedIds {
 
 /**
  * Path within a data directory of the floors as JSON. The file exists only once the data has gone back in time, so a
- * node that joins with an empty directory lacks it, as does a standalone registry.
+ * node that joins with an empty directory lacks it.
  */
 export const ID_FLOORS_PATH = 'states/.id-floors.json';
 

@@ -18,6 +18,8 @@ export interface Reports {
   problems: { query: ProblemQuery; report: Problem[] };
   /** Since 0.6.0. */
   identity: { query: object; report: IdentityReport };
+  /** See `IdFloors`; 0 if the broker's data has never gone back in time. Since 0.8.0. */
+  'schema-id-floor': { query: object; report: number };
   /** null without Describe on the cluster, as are `status` and `memory`. */
   clients: { query: { topic?: string }; report: ConnectionsReport[] | null };
   status: { query: object; report: StatusReport | null };

@@ -57,6 +57,14 @@ export const otherRegistriesCall = peerCall({
   response: json<readonly string[] | null>(),
 });
 
+/** Returns the id above which new schemas continue after a restore, or 0. A node that has joined since lacks it. */
+export const idFloorCall = peerCall({
+  name: 'schemas.id-floor',
+  since: '0.8.0',
+  request: noBody,
+  response: json<number>(),
+});
+
 export const POLL_MS = 10_000;
 
 export const NO_BATCHES = Buffer.alloc(0);

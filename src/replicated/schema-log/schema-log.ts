@@ -8,6 +8,7 @@ import type { MonotonicClock } from '../../host/host';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { PartitionReplica } from '../../partition/replica/partition';
 import {
+  idFloorCall,
   type LogRequest,
   type LogResponse,
   logCall,
@@ -22,6 +23,8 @@ export interface SchemaLogOptions {
   readonly partitions: Pick<PartitionRegistry, 'get' | 'parkFetch'>;
   /** null: a single broker. */
   readonly peers: PeerRequester | null;
+  /** See `IdFloors`. */
+  readonly idFloor?: number | undefined;
   /** The groups of other schema registries that have members and are coordinated here; null while groups load. */
   readonly otherRegistries: (done: (groupIds: readonly string[] | null) => void) => void;
 }
@@ -67,13 +70,14 @@ export class SchemaLog {
   readonly #turns: Turns;
   #isClosed = false;
 
-  constructor({ clock, otherRegistries, partitions, peers }: SchemaLogOptions) {
+  constructor({ clock, idFloor = 0, otherRegistries, partitions, peers }: SchemaLogOptions) {
     this.peers = peers;
     this.otherRegistries = otherRegistries;
     this.#partitions = partitions;
     this.#turns = new Turns(clock);
     logCall.handle(peers, (request, respond, { nodeId }) => this.serve(nodeId, request, respond));
     otherRegistriesCall.handle(peers, (_request, respond) => otherRegistries(respond));
+    idFloorCall.handle(peers, (_request, respond) => respond(idFloor));
   }
 
   get isClosed(): boolean {

@@ -13,6 +13,7 @@ import type { RegistryLimits } from '../state/limits';
 import type { RegistryView } from '../state/view';
 import type { SchemaStore } from '../store';
 import { Follower, REQUEST_TIMEOUT_MS, requestAt } from './follower';
+import { IdFloor } from './id-floor';
 import { LogClient, type StoreServices, storeError, TransientError } from './log-client';
 import type { LogState } from './log-state';
 import { SchemasTopic } from './topic';
@@ -52,6 +53,7 @@ export class ReplicatedStore implements SchemaStore {
   readonly #client: LogClient;
   readonly #topic: SchemasTopic;
   readonly #follower: Follower;
+  readonly #idFloor: IdFloor;
   readonly #limits: RegistryLimits;
   /** The read that has not started yet, which all callers until then share. */
   #nextRead: Promise<void> | null = null;
@@ -67,6 +69,7 @@ export class ReplicatedStore implements SchemaStore {
     this.#services = services;
     this.#limits = limitsOf(services, () => (this.#isClosed ? 0 : this.state.sizeBytes));
     this.#client = new LogClient(services);
+    this.#idFloor = new IdFloor(services, this.#client);
     this.#topic = new SchemasTopic(services, this.#client);
     this.#follower = new Follower(this.#client, this.#topic, (current) => this.#onChange(current));
     if (services.schemaLog.isClosed) this.close();
@@ -89,17 +92,20 @@ export class ReplicatedStore implements SchemaStore {
     return read;
   }
 
-  /** @param idFloor  A new id is above it. Clients keep the ids that they got before a test replaced the data. */
-  write(command: WriteCommand, idFloor = this.#services.host.idFloors?.schemaId ?? 0): Promise<WriteResult> {
+  /** @param ownIdFloor  Replaces the floor that keeps new ids above those that clients got before the data was replaced. */
+  write(command: WriteCommand, ownIdFloor?: number): Promise<WriteResult> {
     const { brokerTime } = this.#services.host;
-    const decideNow = (): Decision =>
+    const decideAbove = (idFloor: number): Decision =>
       decide(this.#follower.current.state, command, {
         nowMs: brokerTime.nowMs(),
         idFloor,
         limits: this.#limits,
       });
     const deadlineMs = this.#client.nowMs + WRITE_TIMEOUT_MS;
-    const write = this.#lastWrite.then(() => this.#write(decideNow, deadlineMs));
+    const write = this.#lastWrite.then(async () => {
+      const idFloor = ownIdFloor ?? (command.kind === 'register' ? await this.#idFloor.find() : 0);
+      return this.#write(() => decideAbove(idFloor), deadlineMs);
+    });
     this.#lastWrite = write.catch(() => this.#failedWrites++);
     return write;
   }

@@ -76,6 +76,7 @@ export class KafkaStore implements SchemaStore {
     const log = this.#log;
     while (performance.now() < deadlineMs) {
       await log.catchUp();
+      if (command.kind === 'register') await log.raiseIdFloor();
       const { records, result } = decide(log.state, command, {
         nowMs: Date.now(),
         idFloor: log.idFloor,

@@ -21,6 +21,7 @@ import {
   recordsOf,
 } from '../../../../protocol/batch';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets';
+import { gatherReports } from '../../../client/admin/reports';
 import type { Cluster, Topic } from '../../../client/cluster';
 import type { ClientConnection } from '../../../client/connection';
 import { type FetchedPartition, fetchPartition } from '../../../client/consume/fetch-batches';
@@ -81,8 +82,12 @@ const emptyReplica = (topicId: string): Replica => ({
 
 /** The methods throw the errors of the client. Only one `append` may run at a time. */
 export class SchemasLog {
-  /** The highest id of a topic that has been lost since. Clients may still have it cached. */
+  /** Clients may have cached ids up to this one, although the topic has lost them. */
   idFloor = 0;
+  /** The id and leader epoch of the topic at the last read. A restore changes them. */
+  #term = '';
+  /** The value of `#term` for which the brokers have reported their floors. */
+  #floorTerm: string | null = null;
   readonly #cluster: Cluster;
   readonly #topic: string;
   #replica = emptyReplica('');
@@ -112,6 +117,15 @@ export class SchemasLog {
       this.#reading = this.#nextRead.catch(() => {});
     }
     return this.#nextRead;
+  }
+
+  /** Pyralog's brokers know which ids to skip after a restore. A broker that has joined since does not. */
+  async raiseIdFloor(): Promise<void> {
+    const term = this.#term;
+    if (this.#floorTerm === term) return;
+    const { reports } = await gatherReports(this.#cluster, 'schema-id-floor', {});
+    this.idFloor = Math.max(this.idFloor, ...reports.values());
+    if (reports.size > 0) this.#floorTerm = term;
   }
 
   /**
@@ -209,6 +223,7 @@ export class SchemasLog {
     const replica = this.#rebuilt ?? this.#replica;
     while (replica.nextOffset < endOffset) await this.#fetch(topic, replica, endOffset);
     replica.readAtMs = Date.now();
+    this.#term = `${topic.id} ${topic.partitions[0]!.leaderEpoch}`;
     if (this.#rebuilt === null) return;
     this.idFloor = Math.max(this.idFloor, this.state.maxId(DEFAULT_CONTEXT));
     [this.#replica, this.#rebuilt] = [replica, null];

@@ -8,6 +8,7 @@ import {
   ProduceResponse,
 } from '../../../../../protocol';
 import { buildBatch, buildEndMarker } from '../../../../../protocol/batch';
+import { NO_FLOORS } from '../../../../../src/host/id-floors';
 import { LogState } from '../../../../../src/services/registry/replicated/log-state';
 import { ReplicatedStore } from '../../../../../src/services/registry/replicated/store';
 import type { WriteCommand } from '../../../../../src/services/registry/state/commands';
@@ -250,4 +251,13 @@ describe('a state at offset 5', () => {
       expect([loading!.offset, loading!.lastEpoch, loading!.state.revision]).toEqual(expected);
     },
   );
+});
+
+test('a node without a floor of its own continues above that of a restored node', async () => {
+  await start([1, 2, 3]);
+  cluster.crash(2, 'process');
+  Object.assign(cluster.node(2).machine.host, { idFloors: { ...NO_FLOORS, schemaId: 500 } });
+  await cluster.until(cluster.launch(2));
+  await cluster.pass(1_200);
+  expect(await write(storeOn(1), 'a')).toMatchObject({ id: 501 });
 });
