@@ -117,18 +117,27 @@ export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobR
         maxYoungGenerationSizeMb: heapMbMax * YOUNG_SHARE,
       },
     });
+    let hasFinishedJob = false;
     thread.on('message', (result: Result) => {
+      hasFinishedJob = true;
       this.#startRetries = 0;
       if (this.#thread === thread) this.#finish(({ resolve }) => resolve(result));
     });
     thread.on('error', (error: NodeJS.ErrnoException) => {
       if (this.#thread !== thread) return;
-      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY')
-        this.#fail(`has used up its ${heapMbMax} MiB of memory; try again, or give the server more memory`);
+      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY') this.#onOutOfMemory(hasFinishedJob);
       else this.#retryOrFail(error);
     });
     thread.unref();
     return thread;
+  }
+
+  /** Earlier jobs leave caches behind, so only a new thread shows that a job can never fit. */
+  #onOutOfMemory(hasFinishedJob: boolean): void {
+    this.#endThread();
+    if (hasFinishedJob) return this.#startNext();
+    const message = `The schema or record needs more than the ${this.#limits.heapMbMax} MiB of the schema thread; simplify it, or give the server more memory`;
+    this.#finish(({ reject }) => reject(new RegistryError(RegistryErrorCode.SCHEMA_TOO_LARGE, message)));
   }
 
   #retryOrFail(error: Error): void {
@@ -139,7 +148,7 @@ export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobR
     this.#timer = setTimeout(() => this.#startNext(), SHORTAGE_RETRY_MS);
   }
 
-  /** Time and memory depend on the machine and its load, so their lack is never blamed on the schema or record. */
+  /** Time depends on the machine and its load, so its lack is never blamed on the schema or record. */
   #fail(problem: string): void {
     this.#endThread();
     this.#finish(({ reject }) => reject(failure(`The schema thread ${problem}`)));

@@ -45,9 +45,14 @@ export const formatOf = (type: SchemaType): Format => FORMATS.find((format) => s
 
 const encodingOf = (format: Format): Encoding => (format in schemaTypes ? 'schema' : (format as Encoding));
 
-/** A thread that has failed or is busy is worth a retry. */
+/** A thread that has failed or is busy is worth a retry, unless the task can never fit into its memory. */
 export function throwThreadError(error: Error): never {
-  throw 'errorCode' in error ? new RestError(RestErrorCode.KAFKA_RETRIABLE_ERROR, error.message) : error;
+  if (!('errorCode' in error)) throw error;
+  const isRetriable = String(error.errorCode).startsWith('5');
+  throw new RestError(
+    isRetriable ? RestErrorCode.KAFKA_RETRIABLE_ERROR : RestErrorCode.TOO_LARGE,
+    error.message,
+  );
 }
 
 /** Runs a call to the registry, and translates its errors. */

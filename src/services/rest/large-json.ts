@@ -46,8 +46,10 @@ export function parseInTurns(
     }
     if (dataPaths.includes(path)) return new RawJson(bytes) as never;
     if (bytes[0] === QUOTE) return parseString(bytes);
-    if (depth === DEPTH_MAX || (bytes[0] !== OPEN_OBJECT && bytes[0] !== OPEN_ARRAY))
+    if (bytes[0] !== OPEN_OBJECT && bytes[0] !== OPEN_ARRAY)
       throw badRequest(`${path.slice(1) || 'The request body'} is too long for its type`);
+    if (depth === DEPTH_MAX)
+      throw badRequest(`The JSON is nested more deeply than the fields of this request, at ${path.slice(1)}`);
     const values: (readonly [string, JsonValue])[] = [];
     for (const { name, value } of await splitContainer(bytes, MEMBERS_MAX, pacer, memory)) {
       const key = name === null ? String(values.length) : parseString(await trimmed(name, pacer));

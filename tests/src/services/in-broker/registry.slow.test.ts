@@ -335,12 +335,26 @@ describe('the thread for costly schemas', () => {
     expect(new Set(ids).size).toBe(count);
   });
 
-  test('reports a lack of memory as retriable', async () => {
+  test('rejects a job that does not fit into a new thread as too large', async () => {
     const file = folder.write('greedy.js', 'for (let list = null; ; ) globalThis.list = list = { list };');
     await expect(workerOf(file).run(job)).rejects.toMatchObject({
-      errorCode: 50001,
-      message: expect.stringContaining('has used up its 48 MiB'),
+      errorCode: 42209,
+      message: expect.stringContaining('needs more than the 48 MiB'),
     });
+  });
+
+  test('repeats a job on a new thread if earlier ones have filled the memory', async () => {
+    const file = folder.write(
+      'leaking.js',
+      `const { parentPort } = require('node:worker_threads');
+      let count = 0;
+      parentPort.on('message', () => {
+        if (count++ > 0) for (let list = null; ; ) globalThis.list = list = { list };
+        parentPort.postMessage('done');
+      });`,
+    );
+    const { run } = workerOf(file);
+    expect(await Promise.all([run(job), run(job)])).toEqual(['done', 'done']);
   });
 
   test('ends a job at its timeout, and reports a thread that fails', async () => {
