@@ -44,7 +44,7 @@ export class EmbeddedNodes implements TestWorld {
   storages: readonly (DirectoryStorage | MemoryStorage)[];
   readonly #options: NodesOptions;
   readonly #shared: Omit<StartOptions, 'config'>;
-  readonly #seeding: Seeding | null;
+  #seeding: Seeding | null = null;
   /** Whether the directory was in use before the first start. A reset that empties it does not change that. */
   readonly #loggedWarnings = new Set<string>();
   /** For a cluster: its nodes must know each other's ports before they listen. */
@@ -54,10 +54,9 @@ export class EmbeddedNodes implements TestWorld {
   #apiPorts: ApiPorts | null = null;
   #brokers: readonly Node[] = [];
 
-  private constructor(options: NodesOptions, shared: Omit<StartOptions, 'config'>, seeding: Seeding | null) {
+  private constructor(options: NodesOptions, shared: Omit<StartOptions, 'config'>) {
     const { nodes = 1, storage = 'memory' } = options;
     this.#options = options;
-    this.#seeding = seeding;
     this.#shared = shared;
     const { memory } = this.#firstConfig();
     setProcessMemory(nodes * memory.totalBytes);
@@ -74,16 +73,18 @@ export class EmbeddedNodes implements TestWorld {
     if (problems.length > 0) throw new InvalidOptionsError(problems.join('\n'));
     const logger = loggerOf(options.log ?? 'error');
     const { seed } = options;
-    // Most programs have no seed data, and should not pay for loading the client.
-    const seeding =
-      seed === undefined ? null : (await import('../launch/seed/seeding')).Seeding.of(seed, logger);
-    const all = new EmbeddedNodes(options, { controls, logger }, seeding);
+    const all = new EmbeddedNodes(options, { controls, logger });
+    if (seed !== undefined) {
+      // Most programs have no seed data, and should not pay for loading the client.
+      const { Seeding } = await import('../launch/seed/seeding');
+      all.#seeding = Seeding.of(seed, logger, all.#firstConfig().memory.totalBytes);
+    }
     const remedy = 'Broker.start reads no variables; use its option config.';
     for (const line of unreadVariables(process.env, all.#firstConfig(), remedy)) logger.warn(line);
     if (options.host === '')
       logger.warn('The option host is empty, so clients can connect on all interfaces.');
     await all.#checkDirectory();
-    await all.#start(seeding);
+    await all.#start(all.#seeding);
     controls.serve(all);
     return all;
   }

@@ -3,12 +3,23 @@
  * holds one value in memory at a time.
  */
 import { InputError, Utf8Stream } from './encoding';
-import { INCOMPLETE, type JsonNode, JsonParser } from './json-syntax';
+import { INCOMPLETE, JsonLimitError, type JsonNode, JsonParser } from './json-syntax';
 
 export interface JsonItem {
   /** The line in which the value begins. */
   readonly line: number;
   readonly node: JsonNode;
+}
+
+/** An item beyond one of the limits ends the stream. */
+export interface JsonStreamOptions {
+  /** For the values of one item, nested ones included. */
+  readonly valuesMax?: number;
+  readonly sizeBytesMax?: number;
+  /** See `JsonParser`. */
+  readonly opaqueNames?: readonly string[];
+  /** The next chunk may be long in coming, so a large item is returned as soon as its line has ended. */
+  readonly isLive?: boolean;
 }
 
 const ITEM_SIZE_BYTES_MAX = 64 * 1024 * 1024;
@@ -28,9 +39,17 @@ export class JsonStream {
   #hadArray = false;
   /** After an error the stream skips to the next line that begins an object, or ends if there is no such way. */
   #state: 'reading' | 'skipping' | 'ended' = 'reading';
+  readonly #valuesMax: number;
+  readonly #sizeBytesMax: number;
+  readonly #opaqueNames: readonly string[] | undefined;
+  readonly #isLive: boolean;
 
-  /** @param valuesMax  For the values, nested ones included, that one call of `add` parses. */
-  constructor(private readonly valuesMax = Number.POSITIVE_INFINITY) {}
+  constructor({ valuesMax, sizeBytesMax, opaqueNames, isLive }: JsonStreamOptions = {}) {
+    this.#valuesMax = valuesMax ?? Number.POSITIVE_INFINITY;
+    this.#sizeBytesMax = Math.min(sizeBytesMax ?? ITEM_SIZE_BYTES_MAX, ITEM_SIZE_BYTES_MAX);
+    this.#opaqueNames = opaqueNames;
+    this.#isLive = isLive ?? false;
+  }
 
   /** Tells an empty array from input that is only blanks and comments. */
   get hadArray(): boolean {
@@ -39,37 +58,47 @@ export class JsonStream {
 
   /** Returns the values that are now complete, and errors in their place. Nodes refer to the memory of `chunk`. */
   add(chunk: Buffer, isLast = false): readonly (JsonItem | InputError)[] {
-    const items: (JsonItem | InputError)[] = [];
-    if (this.#state === 'ended') return items;
+    return [...this.items(chunk, isLast)];
+  }
+
+  /** Like `add`, but parses each value only when it is needed. Take them all before the next call. */
+  *items(chunk: Buffer, isLast = false): Generator<JsonItem | InputError> {
+    if (this.#state === 'ended') return;
     try {
       const text = this.#text.add(chunk, isLast);
       this.#chunks.push(text);
       this.#sizeBytes += text.length;
-      if (!isLast && this.#sizeBytes < this.#retrySizeBytes && text.at(-1) !== 0x0a) return items;
+      // A writer that pauses has ended its line.
+      const mayPause = this.#isLive && text.at(-1) === 0x0a;
+      if (!isLast && this.#sizeBytes < this.#retrySizeBytes && !mayPause) return;
       let rest = this.#chunks.length === 1 ? text : Buffer.concat(this.#chunks);
       do {
         if (this.#state === 'skipping') rest = this.#skip(rest);
         if (this.#state === 'skipping') break;
-        rest = this.#read(rest, isLast, items);
+        rest = yield* this.#read(rest, isLast);
       } while (this.#state !== 'reading');
-      if (rest.length > ITEM_SIZE_BYTES_MAX)
-        throw new InputError(this.#line, `a JSON value may have up to ${ITEM_SIZE_BYTES_MAX / 2 ** 20} MiB`);
+      this.#checkSize(rest.length);
       if (isLast && this.#arrayLine > 0)
         throw new InputError(this.#arrayLine, 'invalid JSON: the array is not closed');
       this.#chunks = rest.length === 0 ? [] : [rest];
       this.#sizeBytes = rest.length;
-      this.#retrySizeBytes = rest.length > EAGER_SIZE_BYTES_MAX ? rest.length * 1.5 : 0;
+      this.#retrySizeBytes =
+        rest.length > EAGER_SIZE_BYTES_MAX ? Math.min(rest.length * 1.5, this.#sizeBytesMax + 1) : 0;
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
-      items.push(error);
       this.#state = 'ended';
+      yield error;
     }
-    return items;
   }
 
-  /** Returns the bytes that it did not consume. @throws InputError  within an array. */
-  #read(bytes: Buffer, isLast: boolean, items: (JsonItem | InputError)[]): Buffer {
-    const parser = new JsonParser(bytes, isLast, this.#line, this.valuesMax);
+  #checkSize(sizeBytes: number): void {
+    if (sizeBytes > this.#sizeBytesMax)
+      throw new JsonLimitError(this.#line, `the JSON exceeds the limit of ${this.#sizeBytesMax} bytes`);
+  }
+
+  /** Returns the bytes that it did not consume. @throws InputError  within an array, or at a limit. */
+  *#read(bytes: Buffer, isLast: boolean): Generator<JsonItem | InputError, Buffer> {
+    const parser = new JsonParser(bytes, isLast, this.#line, this.#valuesMax, this.#opaqueNames);
     let consumed = 0;
     try {
       for (;;) {
@@ -84,15 +113,18 @@ export class JsonStream {
           this.#hadArray = true;
           parser.at++;
         } else {
-          items.push({ line: parser.line, node: parser.value() });
+          const item = { line: parser.line, node: parser.value() };
+          this.#checkSize(item.node.end - item.node.start);
+          yield item;
         }
         consumed = parser.at;
         this.#line = parser.line;
       }
     } catch (error) {
       if (error !== INCOMPLETE) {
-        if (!(error instanceof InputError) || this.#arrayLine > 0) throw error;
-        items.push(error);
+        if (!(error instanceof InputError) || error instanceof JsonLimitError || this.#arrayLine > 0)
+          throw error;
+        yield error;
         this.#state = 'skipping';
       }
     }

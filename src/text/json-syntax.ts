@@ -20,6 +20,9 @@ export interface JsonNode {
 /** Thrown if the bytes end too early and more may follow. It is not an Error, to save the cost of a stack. */
 export const INCOMPLETE = Symbol('incomplete');
 
+/** A value is too large, although it may be valid. */
+export class JsonLimitError extends InputError {}
+
 const DEPTH_MAX = 1_000;
 const NO_CHILDREN: readonly JsonNode[] = [];
 const code = (character: string): number => character.charCodeAt(0);
@@ -28,14 +31,23 @@ const CR = code('\r');
 const QUOTE = code('"');
 const BACKSLASH = code('\\');
 const COMMA = code(',');
+const COLON = code(':');
+const LETTER_U = code('u');
 const SLASH = code('/');
 const HASH = code('#');
 const OPEN_OBJECT = code('{');
 const OPEN_ARRAY = code('[');
+const CLOSE_OBJECT = code('}');
+const CLOSE_ARRAY = code(']');
 /** A no-break space from a web page, and the byte order mark of a file that was appended to another. */
 const wideSpaces: readonly Buffer[] = [Buffer.from('\u00a0'), Buffer.from('\ufeff')];
 const numberPattern = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 const escapePattern = /^(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/;
+const escapedBytes: ReadonlyMap<number, number> = new Map(
+  ['b\b', 'f\f', 'n\n', 'r\r', 't\t'].map((pair) => [code(pair), pair.charCodeAt(1)]),
+);
+/** Matches only half of a pair. */
+const SURROGATE = /\p{Surrogate}/u;
 const isWordByte = Array.from({ length: 128 }, (_, byte) => /[\w.+-]/.test(String.fromCharCode(byte)));
 
 export class JsonParser {
@@ -44,12 +56,16 @@ export class JsonParser {
   #extras = 0;
   #valueCount = 0;
 
-  /** @param isLast  No bytes follow these. */
+  /**
+   * @param isLast  No bytes follow these.
+   * @param opaqueNames  The values of these top-level fields are checked, but get no `children` and count as one value.
+   */
   constructor(
     private readonly bytes: Buffer,
     private readonly isLast: boolean,
     public line = 1,
     private readonly valuesMax = Number.POSITIVE_INFINITY,
+    private readonly opaqueNames: readonly string[] = [],
   ) {}
 
   /** Skips blanks and comments, and returns the next byte. @throws InputError, INCOMPLETE */
@@ -77,7 +93,8 @@ export class JsonParser {
       const end = bytes.indexOf('*/', at + 2);
       if (end < 0) this.#needMore();
       if (end < 0) throw new InputError(this.line, 'invalid JSON: a comment is not closed');
-      this.line += bytes.toString('latin1', at, end).split(/\r\n|\r|\n/).length - 1;
+      for (let inner = at; inner < end; inner++)
+        if (bytes[inner] === LF || (bytes[inner] === CR && bytes[inner + 1] !== LF)) this.line++;
       this.at = end + 2;
     } else if (byte === LF || byte === CR || byte === 0x0b || byte === 0x0c) {
       if (byte === LF || (byte === CR && next !== LF)) this.line++;
@@ -92,12 +109,13 @@ export class JsonParser {
   }
 
   /** @throws InputError, INCOMPLETE */
-  value(depth = 0): JsonNode {
-    if (++this.#valueCount > this.valuesMax)
-      throw new InputError(this.line, `the JSON exceeds the limit of ${this.valuesMax} values`);
+  value(depth = 0, isOpaque = false): JsonNode {
+    if (depth === 0) this.#valueCount = 0;
+    if (!isOpaque) this.#count();
     const byte = this.peek();
     if (byte === QUOTE) return this.#string();
-    if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) return this.#container(byte === OPEN_OBJECT, depth);
+    if (byte === OPEN_OBJECT || byte === OPEN_ARRAY)
+      return this.#container(byte === OPEN_OBJECT, depth, isOpaque);
     const { at: start, bytes } = this;
     let end = start;
     while (end < bytes.length && isWordByte[bytes[end]!]) end++;
@@ -106,6 +124,18 @@ export class JsonParser {
     const kind = word === 'null' ? 'null' : word === 'true' || word === 'false' ? 'boolean' : 'number';
     if (kind === 'number' && !numberPattern.test(word)) throw this.unexpected('a value');
     return this.#leaf(kind, end);
+  }
+
+  #count(): void {
+    if (++this.#valueCount > this.valuesMax)
+      throw new JsonLimitError(this.line, `the JSON exceeds the limit of ${this.valuesMax} values`);
+  }
+
+  #beginsOpaqueValue({ end, start }: JsonNode): boolean {
+    if (this.opaqueNames.length === 0) return false;
+    const byte = this.peek();
+    if (byte !== OPEN_OBJECT && byte !== OPEN_ARRAY) return false;
+    return this.opaqueNames.includes(this.bytes.toString('latin1', start + 1, end - 1));
   }
 
   #leaf(kind: JsonNode['kind'], end: number, isVerbatim = true): JsonNode {
@@ -131,7 +161,8 @@ export class JsonParser {
       }
       if (byte !== BACKSLASH) continue;
       at++;
-      if (bytes[at] === QUOTE || escapePattern.test(bytes.toString('latin1', at, at + 5))) continue;
+      if (bytes[at] === QUOTE || escapedBytes.has(bytes[at]!)) continue;
+      if (escapePattern.test(bytes.toString('latin1', at, at + 5))) continue;
       if (at + 5 > bytes.length) this.#needMore();
       throw new InputError(this.line, 'invalid JSON: unknown escape in a string; write \\\\ for a backslash');
     }
@@ -139,20 +170,30 @@ export class JsonParser {
     throw new InputError(this.line, 'invalid JSON: a string is not closed');
   }
 
-  #container(isObject: boolean, depth: number): JsonNode {
+  #container(isObject: boolean, depth: number, isOpaque: boolean): JsonNode {
     if (depth === DEPTH_MAX) throw new InputError(this.line, `JSON may be nested ${DEPTH_MAX} levels deep`);
     const start = this.at++;
     const extras = this.#extras;
-    const close = isObject ? 0x7d : 0x5d;
+    const close = isObject ? CLOSE_OBJECT : CLOSE_ARRAY;
     const children: JsonNode[] = [];
+    let isVerbatim = true;
     while (this.peek() !== close) {
+      let hasOpaqueValue = isOpaque;
       if (isObject) {
         if (this.peek() !== QUOTE) throw this.unexpected('a field name in double quotes');
-        children.push(this.#string());
-        if (this.peek() !== 0x3a) throw this.unexpected(':');
+        const name = this.#string();
+        isVerbatim &&= name.isVerbatim;
+        if (!isOpaque) children.push(name);
+        if (this.peek() !== COLON) throw this.unexpected(':');
         this.at++;
+        if (depth === 0 && this.#beginsOpaqueValue(name)) {
+          hasOpaqueValue = true;
+          this.#count();
+        }
       }
-      children.push(this.value(depth + 1));
+      const child = this.value(depth + 1, hasOpaqueValue);
+      isVerbatim &&= child.isVerbatim;
+      if (!isOpaque) children.push(child);
       // What is missing belongs at the end of this value, even if the next token is in a later line.
       const { line } = this;
       const next = this.peek();
@@ -163,7 +204,6 @@ export class JsonParser {
     }
     const kind = isObject ? 'object' : 'array';
     const end = ++this.at;
-    const isVerbatim = children.every((child) => child.isVerbatim);
     return { kind, source: this.bytes, start, end, children, isPlain: extras === this.#extras, isVerbatim };
   }
 
@@ -194,36 +234,48 @@ export function parseJson(bytes: Buffer): JsonNode {
  * Otherwise they are its tokens without the blanks and comments between them.
  */
 export function jsonBytesOf(node: JsonNode): Buffer {
-  return node.isPlain
-    ? node.source.subarray(node.start, node.end)
-    : Buffer.from(tokensOf(node, []).join(''), 'latin1');
-}
-
-/** One list for all levels, so that deep nesting does not copy the text again and again. */
-function tokensOf({ children, end, kind, source, start }: JsonNode, tokens: string[]): string[] {
-  const isObject = kind === 'object';
-  tokens.push(isObject ? '{' : kind === 'array' ? '[' : source.toString('latin1', start, end));
-  if (!isObject && kind !== 'array') return tokens;
-  for (const [at, child] of children.entries()) {
-    if (at > 0) tokens.push(isObject && at % 2 === 1 ? ':' : ',');
-    tokensOf(child, tokens);
+  if (node.isPlain) return node.source.subarray(node.start, node.end);
+  const { end, source, start } = node;
+  const target = Buffer.allocUnsafe(end - start);
+  const parser = new JsonParser(source, true);
+  let length = 0;
+  let hasComma = false;
+  for (parser.at = start; parser.at < end; ) {
+    const byte = parser.peek()!;
+    const from = parser.at;
+    if (byte === QUOTE) parser.value();
+    else parser.at++;
+    if (hasComma && byte !== CLOSE_OBJECT && byte !== CLOSE_ARRAY) target[length++] = COMMA;
+    hasComma = byte === COMMA;
+    if (!hasComma) for (let at = from; at < parser.at; at++) target[length++] = source[at]!;
   }
-  tokens.push(isObject ? '}' : ']');
-  return tokens;
+  return target.subarray(0, length);
 }
 
 /** The content of a string, with escapes as UTF-8 and all other bytes unchanged. @throws for half a surrogate pair. */
 export function stringBytesOf({ end, isVerbatim, source, start }: JsonNode): Buffer {
   const bytes = source.subarray(start + 1, end - 1);
   if (isVerbatim || !bytes.includes(BACKSLASH)) return bytes;
-  // In Latin-1 a character is a byte.
-  const text = bytes.toString('latin1').replace(/(?:\\u.{4})+|\\./g, (escapes) => {
-    if (escapes === '\\"') return '"';
-    const characters = JSON.parse(`"${escapes}"`) as string;
-    if (/\p{Surrogate}/u.test(characters)) throw new Error('a \\u escape is half of a surrogate pair');
-    return Buffer.from(characters).toString('latin1');
-  });
-  return Buffer.from(text, 'latin1');
+  // No escape is shorter than its character.
+  const target = Buffer.allocUnsafe(bytes.length);
+  const unitAt = (at: number): number => Number.parseInt(bytes.toString('latin1', at + 2, at + 6), 16);
+  let length = 0;
+  for (let at = 0; at < bytes.length; ) {
+    if (bytes[at] !== BACKSLASH) {
+      target[length++] = bytes[at++]!;
+    } else if (bytes[at + 1] !== LETTER_U) {
+      target[length++] = escapedBytes.get(bytes[at + 1]!) ?? bytes[at + 1]!;
+      at += 2;
+    } else {
+      let text = String.fromCharCode(unitAt(at));
+      if (SURROGATE.test(text) && bytes[at + 6] === BACKSLASH && bytes[at + 7] === LETTER_U)
+        text += String.fromCharCode(unitAt(at + 6));
+      if (SURROGATE.test(text)) throw new Error('a \\u escape is half of a surrogate pair');
+      length += target.write(text, length);
+      at += 6 * text.length;
+    }
+  }
+  return target.subarray(0, length);
 }
 
 /** What `JSON.parse` returns for a node. */

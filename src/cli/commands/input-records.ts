@@ -2,6 +2,7 @@
 import type { NewHeader } from '../../../protocol/batch';
 import type { ProducedRecord } from '../../client/produce/producer';
 import {
+  dataFields,
   expectFields,
   type Fields,
   fieldsOf,
@@ -58,7 +59,7 @@ export class InputRecords {
   readonly #warned = new Set<string>();
   readonly #fromText: ToRecord;
   readonly #headers: readonly NewHeader[];
-  readonly #json = new JsonStream();
+  readonly #json = new JsonStream({ isLive: true, opaqueNames: dataFields });
   readonly #text = new Utf8Stream(true);
   readonly #lines: LineSplitter | TextLines;
   /** null until the first JSON value, or the first thing that is not one, has arrived. */

@@ -108,7 +108,7 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
     const { config: first, needsAdmin } = configs[0]!;
     // Seed data is written through a client listener, which a controller-only node does not have.
     const hasSeeds = first.listeners.length > 0 && index === 0;
-    const seeding = hasSeeds ? await seedingOf(options, environment?.topics ?? null, logger) : null;
+    const seeding = hasSeeds ? await seedingOf(options, environment?.topics ?? null, first, logger) : null;
     const controls = controlsOf(
       options,
       configs.map(({ config }) => config),
@@ -236,11 +236,12 @@ async function endOfInput(): Promise<void> {
 async function seedingOf(
   { demo, seed = [] }: StartArguments,
   topics: TopicSpecs | null,
+  { memory }: BrokerConfig,
   logger: Logger,
 ): Promise<Seeding | null> {
   if (seed.length === 0 && topics === null && !demo) return null;
   const { Seeding } = await import('../../launch/seed/seeding');
-  const seeding = Seeding.read(seed, topics, logger);
+  const seeding = Seeding.read(seed, topics, logger, memory.totalBytes);
   if (demo) seeding.add((await import('../../demo/demo')).SEEDS);
   return seeding;
 }

@@ -21,6 +21,9 @@ export interface JsonRecord extends ProducedRecord {
 /** Reports something that is read as written, but is probably not what was meant. */
 export type Warn = (kind: string, message: string) => void;
 
+/** Their JSON is stored as it is, so a parser need not keep its parts. */
+export const dataFields: readonly string[] = ['key', 'value', 'payload'];
+
 export const recordFields: readonly string[] = [
   'topic',
   'partition',

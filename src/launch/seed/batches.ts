@@ -18,6 +18,8 @@ const BATCH_RECORDS_MAX = 10_000;
 /** Limits for the unfinished batches of all partitions together. */
 const PENDING_SIZE_BYTES_MAX = 8 * 1024 * 1024;
 const PENDING_RECORDS_MAX = 20_000;
+/** The objects of a header, which far outweigh its JSON. */
+const HEADER_BYTES = 200;
 /** The offsets within a batch are 32-bit integers. */
 const BATCH_OFFSETS_MAX = 0x7fff_ffff;
 
@@ -88,7 +90,7 @@ export class SeedBatches {
         this.#unfinished.add(pending);
       }
       // Records are views of the chunks that were read, so all that was read may still be in memory.
-      readSizeBytes += jsonSizeBytes;
+      readSizeBytes += jsonSizeBytes + HEADER_BYTES * (record.headers?.length ?? 0);
       if (++count < PENDING_RECORDS_MAX && readSizeBytes < PENDING_SIZE_BYTES_MAX) continue;
       [count, readSizeBytes] = [0, 0];
       yield [...this.#unfinished].map((pending) => this.#take(pending));

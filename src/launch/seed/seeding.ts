@@ -16,9 +16,10 @@ import type { Logger } from '../../telemetry/logger';
 import { SEED_CLIENT_ID } from '../../test-controls/common/control-client';
 import type { Remains, Reseeding } from '../../test-controls/common/reseeding';
 import { applySeeds, type SeedCounts } from './apply';
+import { SeedMemory } from './memory';
 import { refill } from './refill';
 import { applySchemaSeeds } from './schemas';
-import { noSeeds, readSeeds, readTopicSpecs } from './seeds';
+import { noSeeds, readSeeds, readTopicSpecs, type Seeds } from './seeds';
 import { fileSource, objectSource, SeedError } from './sources';
 
 const TIMEOUT_MS = 30_000;
@@ -64,7 +65,7 @@ export function linkRoute(broker: Pick<RunningBroker, 'nodeId' | 'connect'>): Ro
 }
 
 export class Seeding implements Reseeding {
-  readonly #seeds = noSeeds(Date.now());
+  readonly #seeds: Seeds;
   /** Folders that `pyralog clone` has written. */
   readonly #clones: string[] = [];
   /** True if a single broker has been seeded since its last start. */
@@ -74,20 +75,28 @@ export class Seeding implements Reseeding {
   private constructor(
     private readonly logger: Logger,
     private readonly warn: (message: string) => void,
-  ) {}
+    memoryBytes: number | undefined,
+  ) {
+    this.#seeds = noSeeds(Date.now(), new SeedMemory(memoryBytes));
+  }
 
   /** @throws SeedError  for an unreadable file or invalid lines. */
-  static read(files: readonly string[], specs: TopicSpecs | null, logger: Logger): Seeding {
-    const seeding = new Seeding(logger, (message) => logger.warn(message));
+  static read(
+    files: readonly string[],
+    specs: TopicSpecs | null,
+    logger: Logger,
+    memoryBytes?: number,
+  ): Seeding {
+    const seeding = new Seeding(logger, (message) => logger.warn(message), memoryBytes);
     for (const file of files) seeding.#readFile(file);
     if (specs !== null) readTopicSpecs(seeding.#seeds, specs.variable, specs.text, specs.separators);
     return seeding;
   }
 
   /** For embedding programs: a file, or the objects that its lines would hold. @throws SeedError */
-  static of(seed: string | readonly object[], logger: Logger): Seeding {
+  static of(seed: string | readonly object[], logger: Logger, memoryBytes?: number): Seeding {
     // By default an embedded broker logs only errors, and doubts about the data must not go unseen.
-    const seeding = new Seeding(logger, (message) => logger.error(message));
+    const seeding = new Seeding(logger, (message) => logger.error(message), memoryBytes);
     if (typeof seed === 'string') seeding.#readFile(seed);
     else seeding.add(seed);
     return seeding;
@@ -108,7 +117,7 @@ export class Seeding implements Reseeding {
       if (existsSync(join(path, 'schemas.jsonl'))) this.#readFile(join(path, 'schemas.jsonl'));
       return;
     }
-    if (readSeeds(this.#seeds, fileSource(path), this.warn) === 0)
+    if (readSeeds(this.#seeds, fileSource(path, this.#seeds.memory), this.warn) === 0)
       this.warn(`${path}: the file has no seed data`);
   }
 

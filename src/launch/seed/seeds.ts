@@ -18,6 +18,7 @@ import {
 import type { SchemaSeed } from '../../services/in-broker/schema-seeds';
 import { InputError } from '../../text/encoding';
 import { type JsonNode, jsonBytesOf } from '../../text/json-syntax';
+import { SeedMemory } from './memory';
 import { isSchemaSeed, schemaSeedOf } from './schemas';
 import { SeedError, type SeedSource } from './sources';
 
@@ -59,19 +60,23 @@ export interface Seeds {
   readonly sources: SeedSource[];
   /** The timestamp of records without one. */
   readonly nowMs: number;
+  readonly memory: SeedMemory;
 }
 
-export const noSeeds = (nowMs: number): Seeds => ({
+export const noSeeds = (nowMs: number, memory = new SeedMemory()): Seeds => ({
   topics: new Map(),
   records: new Map(),
   offsets: [],
   schemas: [],
   sources: [],
   nowMs,
+  memory,
 });
 
 /** Maximum number of invalid lines to report at once. */
 const PROBLEMS_MAX = 10;
+/** The objects of a topic, an offset or a schema, besides their text. */
+const DEFINITION_BYTES = 200;
 
 /**
  * Checks a source and adds it. Its records are only summarized; `recordsOf` reads them.
@@ -94,6 +99,7 @@ export function readSeeds(seeds: Seeds, source: SeedSource, warn: (message: stri
         warned.add(kind);
       });
     } catch (error) {
+      if (error instanceof SeedError) throw error;
       if (problems.push(`${where}: ${(error as Error).message}`) === PROBLEMS_MAX) break;
     }
   }
@@ -121,9 +127,13 @@ export function* recordsOf({ nowMs, sources }: Seeds): Generator<readonly [SeedR
 
 function add(seeds: Seeds, node: JsonNode, where: string, warn: Warn): void {
   const fields = fieldsOf(node);
-  if (isSchemaSeed(fields)) return void seeds.schemas.push(schemaSeedOf(fields, where));
+  if (isSchemaSeed(fields)) {
+    keep(seeds, node.end - node.start, where);
+    return void seeds.schemas.push(schemaSeedOf(fields, where));
+  }
   const topic = nameIn(fields, 'topic');
   const subject = subjectOf(fields);
+  if (subject !== 'record') keep(seeds, node.end - node.start, where);
   if (subject === 'offset') {
     seeds.offsets.push({ ...offsetOf(fields), topic, where });
     if (!fields.has('partition') && (seeds.topics.get(topic)?.partitions ?? 1) > 1)
@@ -142,6 +152,7 @@ function add(seeds: Seeds, node: JsonNode, where: string, warn: Warn): void {
       hasGaps: false,
       where,
     };
+    if (!summary.ends.has(partition)) keep(seeds, topic.length, where);
     seeds.records.set(topic, summary);
     summary.checksum = (Math.imul(summary.checksum, 31) + murmur2(jsonBytesOf(node))) >>> 0;
     const next = summary.ends.get(partition) ?? 0;
@@ -156,6 +167,14 @@ function add(seeds: Seeds, node: JsonNode, where: string, warn: Warn): void {
     if (other !== undefined) throw new Error(`topic: ${topic} is already defined at ${other.where}`);
     seeds.topics.set(topic, { ...defined, name: topic, where });
   }
+}
+
+/** @throws SeedError */
+function keep({ memory }: Seeds, textBytes: number, where: string): void {
+  if (!memory.definitions.maybeTake(DEFINITION_BYTES + textBytes))
+    throw new SeedError(
+      `${where}: the topics, offsets and schemas of the seed data need more than ${memory.definitions.bytesMax} bytes; give the broker more memory`,
+    );
 }
 
 function topicOf(fields: Fields): Omit<NewTopic, 'name'> {

@@ -1,8 +1,10 @@
 /** Where seed data comes from. A source is read once to check it, and again whenever its records are written. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { dataFields } from '../../client/produce/record-json';
 import { InputError } from '../../text/encoding';
 import { type JsonItem, JsonStream } from '../../text/json-stream';
-import { parseJson } from '../../text/json-syntax';
+import { JsonLimitError, parseJson } from '../../text/json-syntax';
+import type { SeedMemory } from './memory';
 
 /** An invalid seed. The message begins with the file and the line. */
 export class SeedError extends Error {
@@ -18,10 +20,10 @@ export interface SeedSource {
 }
 
 const CHUNK_SIZE_BYTES = 64 * 1024;
-/** A file up to this size stays in memory, so that it may change or be deleted while the broker runs. */
+/** A file up to this size stays in memory if there is room, so that it may change or be deleted while the broker runs. */
 const KEPT_SIZE_BYTES_MAX = 16 * 1024 * 1024;
 
-export function fileSource(path: string): SeedSource {
+export function fileSource(path: string, memory: SeedMemory): SeedSource {
   let kept: readonly Buffer[] | null = null;
   let version: string | null = null;
   function* read(): Generator<Buffer> {
@@ -32,9 +34,15 @@ export function fileSource(path: string): SeedSource {
       version ??= current;
       if (version !== current) throw new Error('it has changed since the broker started');
       // A pipe can be read only once.
-      const chunks: Buffer[] | null = !stats.isFile() || stats.size <= KEPT_SIZE_BYTES_MAX ? [] : null;
+      const isPipe = !stats.isFile();
+      const chunks: Buffer[] | null =
+        isPipe || (stats.size <= KEPT_SIZE_BYTES_MAX && memory.files.maybeTake(stats.size)) ? [] : null;
       const buffer = Buffer.allocUnsafe(CHUNK_SIZE_BYTES);
       for (let size = readSync(descriptor, buffer); size > 0; size = readSync(descriptor, buffer)) {
+        if (isPipe && !memory.files.maybeTake(size))
+          throw new Error(
+            `a pipe may have up to ${memory.files.bytesMax} bytes with this much memory; save its data to a file`,
+          );
         const chunk = Buffer.from(buffer.subarray(0, size));
         chunks?.push(chunk);
         yield chunk;
@@ -47,15 +55,23 @@ export function fileSource(path: string): SeedSource {
   return {
     where: (line) => `${path}:${line}`,
     *items() {
-      const stream = new JsonStream();
+      const stream = new JsonStream({ ...memory.entryLimits, opaqueNames: dataFields });
       try {
-        for (const chunk of kept ?? read()) yield* stream.add(chunk);
+        for (const chunk of kept ?? read()) yield* explained(stream.items(chunk));
       } catch (error) {
         throw new SeedError(`Cannot read ${path}: ${(error as Error).message}`);
       }
-      yield* stream.add(Buffer.alloc(0), true);
+      yield* explained(stream.items(Buffer.alloc(0), true));
     },
   };
+}
+
+function* explained(items: Iterable<JsonItem | InputError>): Generator<JsonItem | InputError> {
+  const remedy = 'Write each record as an object of its own, or give the broker more memory';
+  for (const item of items)
+    yield item instanceof JsonLimitError
+      ? new InputError(item.line, `${item.reason} for one entry. ${remedy}`)
+      : item;
 }
 
 /** Objects in the format of a file's lines. Keys and values, also those of headers, may be bytes. */

@@ -1,11 +1,15 @@
 import { InputError } from '../../../src/text/encoding';
-import { JsonStream } from '../../../src/text/json-stream';
+import { JsonStream, type JsonStreamOptions } from '../../../src/text/json-stream';
 import { jsonBytesOf, parseJson, plainValueOf, stringBytesOf } from '../../../src/text/json-syntax';
 
 /** Each value as `line: JSON`, and each error as its message. */
-function read(file: Buffer | string, chunkSize: () => number = () => 1): readonly string[] {
+function read(
+  file: Buffer | string,
+  chunkSize: () => number = () => 1,
+  options?: JsonStreamOptions,
+): readonly string[] {
   const bytes = Buffer.from(file as string);
-  const stream = new JsonStream();
+  const stream = new JsonStream(options);
   const items = [];
   for (let [at, size] = [0, 0]; at < bytes.length; at += size) {
     size = chunkSize();
@@ -71,7 +75,8 @@ test('generated files give the same tokens and lines in every layout, encoding a
     const wide = Buffer.from(text, 'utf16le');
     const file = random.pick([Buffer.from(text), Buffer.from(text), wide, Buffer.from(wide).swap16()]);
     const sizeMax = random.pick([3, 40, 10_000]);
-    expect([seed, read(file, () => 1 + random.below(sizeMax))]).toEqual([seed, expected]);
+    for (const opaqueNames of [[], ['10', '2']])
+      expect([seed, read(file, () => 1 + random.below(sizeMax), { opaqueNames })]).toEqual([seed, expected]);
   }
 });
 
@@ -126,4 +131,45 @@ test('an error names its line, and reading resumes at the next object', () => {
   ];
   for (const size of [1, 1_000]) expect(read(lines.join('\n'), () => size)).toEqual(expected);
   expect(read('['.repeat(5_000), () => 5_000)).toEqual(['line 1: JSON may be nested 1000 levels deep']);
+});
+
+test('generated strings have the content that JSON.parse gives them', () => {
+  const pieces = [
+    'a',
+    'u',
+    'ü',
+    '😀',
+    ...[...'"\\/bfnrt'].map((one) => `\\${one}`),
+    '\\u0000',
+    '\\u20AC',
+    '\\ud83d',
+    '\\ude00',
+  ];
+  for (let seed = 1; seed <= 500; seed++) {
+    const random = new Generator(seed);
+    const json = `"${Array.from({ length: random.below(6) }, () => random.pick(pieces)).join('')}"`;
+    const content = () => stringBytesOf(parseJson(Buffer.from(json))).toString();
+    if (/\p{Surrogate}/u.test(JSON.parse(json))) expect(content).toThrow('half of a surrogate pair');
+    else expect([json, content()]).toEqual([json, JSON.parse(json)]);
+  }
+});
+
+test('the limits apply to each item alone, in any chunks, and end the stream', () => {
+  const options = { valuesMax: 4, sizeBytesMax: 30, opaqueNames: ['value'] };
+  const fitting = ['{"a":[1,2]}', '{"value":[1,2,3,4,5,{"b":[]}]}'];
+  const excesses = [
+    ['{"a":[1,2,3]}', '4 values'],
+    ['{"a":{"value":[1,2]}}', '4 values'],
+    [`{"value":"${'x'.repeat(19)}"}`, '30 bytes'],
+  ] as const;
+  for (let seed = 1; seed <= 100; seed++) {
+    const random = new Generator(seed);
+    const lines = Array.from({ length: random.below(8) }, () => random.pick(fitting));
+    const [excess, limit] = random.pick(excesses);
+    const sizeMax = random.pick([3, 40, 10_000]);
+    expect(read([...lines, excess, '{}'].join('\n'), () => 1 + random.below(sizeMax), options)).toEqual([
+      ...lines.map((line, at) => `${at + 1}: ${line}`),
+      `line ${lines.length + 1}: the JSON exceeds the limit of ${limit}`,
+    ]);
+  }
 });

@@ -79,17 +79,15 @@ async function uploadedRecords(lines: Buffer, topic: string, context: Context): 
   if (lines.length > LINES_SIZE_BYTES_MAX)
     throw invalid(`lines: they exceed the limit of ${LINES_SIZE_BYTES_MAX} bytes`);
   const { memory } = context;
-  const stream = new JsonStream(Math.min(memory.valuesMax, VALUES_MAX));
+  const stream = new JsonStream({ valuesMax: Math.min(memory.valuesMax, VALUES_MAX) });
   const upload = new UploadCheck(context, topic);
   let recordsBytes = 0;
   const records: ProducedRecord[] = [];
   for (let at = 0; at < lines.length; at += CHUNK_SIZE_BYTES) {
     // Room for what the densest chunk adds.
-    await memory.reserve(
-      'records',
-      recordsBytes + CHUNK_FACTOR * Math.min(CHUNK_SIZE_BYTES, lines.length - at),
-    );
-    for (const item of stream.add(
+    const reservedBytes = recordsBytes + CHUNK_FACTOR * Math.min(CHUNK_SIZE_BYTES, lines.length - at);
+    await memory.reserve('records', reservedBytes);
+    for (const item of stream.items(
       lines.subarray(at, at + CHUNK_SIZE_BYTES),
       at + CHUNK_SIZE_BYTES >= lines.length,
     )) {
@@ -106,6 +104,8 @@ async function uploadedRecords(lines: Buffer, topic: string, context: Context): 
       if ((records.at(-1)!.headers?.length ?? 0) > HEADERS_MAX)
         throw invalid(`line ${item.line}: there are more than ${HEADERS_MAX} headers`);
       recordsBytes += RECORD_BYTES + VALUE_BYTES * (records.at(-1)!.headers?.length ?? 0);
+      // After a large record, the stream returns those of many chunks at once.
+      if (recordsBytes > reservedBytes) await memory.reserve('records', recordsBytes);
     }
     await context.pause();
   }
