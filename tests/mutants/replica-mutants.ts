@@ -7,25 +7,58 @@ const cleanerTurns = 'tests/src/partition/upkeep/cleaner-turns.test.ts';
 const cleaning = 'tests/src/partition/upkeep/cleaning.test.ts';
 const clients = 'tests/src/partition/replicated/clients.test.ts';
 const producers = 'tests/src/partition/producers.test.ts';
+const retries = 'tests/src/partition/replica/retries.test.ts';
 const verification = 'tests/src/partition/log/verification.test.ts';
 const resent = 'tests/src/partition/replicated/resent.slow.test.ts';
 
 /** Slips in appends, acknowledgements and the cleaner of one replica, found by their tests. */
 export const REPLICA_MUTANTS: readonly Mutant[] = [
   {
+    name: 'a reused sequence makes other records a duplicate',
+    rule: 'producers write each batch once',
+    file: 'src/partition/replica/retries.ts',
+    find: "if (comparison === 'different') return false;",
+    replace: '',
+    simulation: retries,
+  },
+  {
+    name: 'a retry with new timestamps is stored again',
+    rule: 'producers write each batch once',
+    file: 'src/partition/replica/retries.ts',
+    find: "? 'same' : yield* this.#compareFully(retry)",
+    replace: "? 'same' : 'different'",
+    simulation: retries,
+  },
+  {
+    name: 'a delayed request revives aborted records',
+    rule: 'producers write each batch once',
+    file: 'src/partition/replica/retries.ts',
+    find: 'info.maxTimestamp <= original.timestamp || ',
+    replace: '',
+    simulation: retries,
+  },
+  {
+    name: 'an empty batch counts as the appearance of its aborted transaction',
+    rule: 'open transactions are hidden',
+    file: 'src/partition/replica/aborted-order.ts',
+    find: 'if (recordCountOf(buffer, at) > 0) ',
+    replace: '',
+    simulation: 'tests/src/partition/replica/aborted-order.test.ts',
+  },
+  {
     name: 'a batch that is sent again is acknowledged because it is in the log',
     rule: 'synced before acknowledged',
     file: 'src/partition/replica/append.ts',
-    find: 'const isCommitted = check.lastOffset < log.highWatermark;',
-    replace: 'const isCommitted = check.lastOffset < log.endOffset;',
+    find: 'isCommitted: lastOffset < log.highWatermark',
+    replace: 'isCommitted: lastOffset < log.endOffset',
     simulation: resent,
   },
   {
     name: 'a large batch is appended by a replica that was deleted meanwhile',
     rule: 'removed entries stay removed',
     file: 'src/partition/replica/append.ts',
-    find: 'if (refusal === ErrorCode.NONE)\n      this.#appendValidated(',
-    replace: 'if (refusal !== ErrorCode.REQUEST_TIMED_OUT)\n      this.#appendValidated(',
+    find: 'if (refusal === ErrorCode.NONE)\n      return this.#appendValidated(',
+    replace: 'if (refusal !== ErrorCode.REQUEST_TIMED_OUT)\n      return this.#appendValidated(',
     simulation: append,
   },
   {
