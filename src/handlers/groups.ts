@@ -91,8 +91,9 @@ function isOfDeletedTopic(
 }
 
 /**
- * Merges the results into the order of the request. `codes` has one code for each existing partition, in that
- * order. An existing topic without partitions is left out.
+ * Merges the results with the partitions that do not exist. As in Kafka, those come first, because KafkaJS reports only the
+ * first error. `codes` has one code for each existing partition, in the order of the request. An existing topic without
+ * partitions is left out.
  */
 export function mergeCodes<Requested extends RequestedTopic>(
   topics: readonly SortedTopic<Requested>[],
@@ -103,13 +104,17 @@ export function mergeCodes<Requested extends RequestedTopic>(
   readonly partitions: { partitionIndex: number; errorCode: ErrorCode }[];
 }[] {
   let next = 0;
+  let firstCount = 0;
   const merged = topics.map(({ requested, topic, isThere }) => {
     const missing = topic === undefined ? topicMissing(requested) : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const partitions = requested.partitions.map(({ partitionIndex }, at) => ({
       partitionIndex,
       errorCode: isThere[at] ? codes[next++]! : missing,
     }));
-    return { requested, topic, partitions };
+    if (!isThere.includes(false)) return { requested, topic, partitions, rank: topics.length };
+    const reordered = [false, true].flatMap((exists) => partitions.filter((_, at) => isThere[at] === exists));
+    return { requested, topic, partitions: reordered, rank: firstCount++ };
   });
+  if (firstCount > 0) merged.sort((one, other) => one.rank - other.rank);
   return merged.filter(({ topic, partitions }) => topic === undefined || partitions.length > 0);
 }

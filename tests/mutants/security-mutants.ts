@@ -86,7 +86,7 @@ export const SECURITY_MUTANTS: readonly Mutant[] = [
     name: 'a handler forgets to ask',
     rule: 'rights are asked first',
     file: 'src/handlers/access/table.ts',
-    find: "15: eachGroup('groups', 'groups', describe),",
+    find: "15: eachGroup('groups', 'groups', describe, 'first'),",
     replace: '15: open,',
     simulation: permissions,
   },

@@ -11,11 +11,13 @@ type Fields = Readonly<Record<string, unknown>>;
  * @param list  Request field with the items.
  * @param responses  Response field with their results.
  * @param requiredPermissionOf  Called once with the request; its result is called for each item.
+ * @param deniedAt  Where Kafka lists the unauthorized items. KafkaJS reports only the first error of a response.
  */
 export function each<Item, Request = unknown>(
   list: string,
   responses: string,
   requiredPermissionOf: (request: Request, context: RequestContext) => (item: Item) => RequiredPermission,
+  deniedAt: 'first' | 'last' = 'last',
 ): Guard {
   const guard: Guard<Request & Fields, Fields> = (handler) => ({
     ...handler,
@@ -28,11 +30,15 @@ export function each<Item, Request = unknown>(
       const refused = [...new Set(codes)]
         .filter((code) => code !== ErrorCode.NONE)
         .map((code) => handler.errorResponse(only(code), code, context));
-      if (!codes.includes(ErrorCode.NONE)) return { response: joined(refused, responses) };
+      if (!codes.includes(ErrorCode.NONE)) return { response: joined(refused[0]!, refused, responses) };
       return changed(handler.handle(only(ErrorCode.NONE), context), (response) =>
         // A response with a top-level error has no per-item results.
         (response.errorCode ?? ErrorCode.NONE) === ErrorCode.NONE
-          ? joined([response, ...refused], responses)
+          ? joined(
+              response,
+              deniedAt === 'first' ? [...refused, response] : [response, ...refused],
+              responses,
+            )
           : response,
       );
     },
@@ -40,7 +46,7 @@ export function each<Item, Request = unknown>(
   return guard;
 }
 
-const joined = (responses: readonly Fields[], results: string): Fields => ({
-  ...responses[0]!,
+const joined = (main: Fields, responses: readonly Fields[], results: string): Fields => ({
+  ...main,
   [results]: responses.flatMap((response) => response[results] as readonly unknown[]),
 });

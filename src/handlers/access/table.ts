@@ -47,8 +47,8 @@ const { alter, alterConfigs, clusterAction, describe, describeConfigs, read, wri
 /** Requires no permission, or the handler checks it. */
 const open: Guard = (handler) => handler;
 
-const eachGroup = (list: string, responses: string, operation: number): Guard =>
-  each(list, responses, () => (groupId: string) => [operation, Resource.group, groupId]);
+const eachGroup = (list: string, responses: string, operation: number, deniedAt?: 'first'): Guard =>
+  each(list, responses, () => (groupId: string) => [operation, Resource.group, groupId], deniedAt);
 
 const SHARE_KEY = 2;
 
@@ -137,14 +137,14 @@ export const guards: Readonly<Record<number, Guard>> = {
   1: open,
   2: each('topics', 'topics', topicPermission(describe)),
   3: metadataGuard,
-  8: all(onGroup(read), each('topics', 'topics', topicPermission(read, 10))),
+  8: all(onGroup(read), each('topics', 'topics', topicPermission(read, 10), 'first')),
   9: offsetFetchGuard,
   10: findCoordinator,
   11: onGroup(read),
   12: onGroup(read),
   13: onGroup(read),
   14: onGroup(read),
-  15: eachGroup('groups', 'groups', describe),
+  15: eachGroup('groups', 'groups', describe, 'first'),
   16: open,
   17: open,
   18: open,
@@ -157,7 +157,7 @@ export const guards: Readonly<Record<number, Guard>> = {
   25: all(onTransaction(write), onGroup(read)),
   26: onTransaction(write),
   27: writeTxnMarkers,
-  28: all(onTransaction(write), onGroup(read), each('topics', 'topics', topicPermission(read, 6))),
+  28: all(onTransaction(write), onGroup(read), each('topics', 'topics', topicPermission(read, 6), 'first')),
   29: onCluster(describe),
   30: onCluster(alter),
   31: onCluster(alter),

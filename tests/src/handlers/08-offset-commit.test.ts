@@ -52,7 +52,7 @@ test('every version stores offsets of existing partitions and refuses the others
       { ...missing, partitions: [part(0, 1)] },
     ];
     expect(await commit(version, { groupId, topics })).toEqual([
-      `${isById ? topicId : 't'}: 1=0 3=3 -1=3 0=0`,
+      `${isById ? topicId : 't'}: 3=3 -1=3 1=0 0=0`,
       `${isById ? unknownId : 'missing'}: 0=${isById ? 100 : 3}`,
     ]);
     expect(await committedOffsets(broker, groupId)).toEqual(['t-0: 7', `t-1: ${version}`]);

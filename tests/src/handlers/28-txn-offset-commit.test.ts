@@ -113,8 +113,8 @@ test('from version 6 on topics have ids, and a missing group is GROUP_ID_NOT_FOU
   };
   const missing = [`${unknownId} UNKNOWN_TOPIC_ID`, `${zeroUuid} UNKNOWN_TOPIC_ID`];
   expect(await commit(5, 3)).toEqual([`${zeroUuid} ILLEGAL_GENERATION`]);
-  expect(await commit(6, 3)).toEqual([`${id} GROUP_ID_NOT_FOUND`, ...missing]);
-  expect(await commit(6, -1)).toEqual([`${id} NONE`, ...missing]);
+  expect(await commit(6, 3)).toEqual([...missing, `${id} GROUP_ID_NOT_FOUND`]);
+  expect(await commit(6, -1)).toEqual([...missing, `${id} NONE`]);
   expect(await stableOffset()).toBe('-1 UNSTABLE_OFFSET_COMMIT');
 });
 

@@ -44,7 +44,7 @@ async function remove(
 test('deletes offsets of an empty group by partition, and can be repeated', async () => {
   expect(await remove('g', { t: [2, 9, 0], missing: [0], u: [] })).toEqual([
     'group 0',
-    't: 2=0 9=3 0=0',
+    't: 9=3 2=0 0=0',
     'missing: 0=3',
   ]);
   expect(await committedOffsets(broker, 'g')).toEqual(['t-1: 2', 'u-0: 4']);

@@ -59,7 +59,7 @@ test('offsets of a group are those of the topics that the client may see', async
     { name: 'a1', partitions: [{ errorCode: a1 }] },
     { name: 'b', partitions: [{ errorCode: b }] },
   ];
-  expect(await asAlice(8, 8, commit)).toMatchObject({ topics: codes(0, 29) });
+  expect(await asAlice(8, 8, commit)).toMatchObject({ topics: codes(0, 29).reverse() });
   await asBob(8, 8, commit);
   const requested = topics.map(({ name }) => ({ name, partitionIndexes: [0] }));
   for (const version of [7, 8]) {
