@@ -87,7 +87,7 @@ export async function changeEachValue(
     assert.doesNotMatch(before, /WARNING/);
     const ignored: string[] = [];
     for (const [path, own] of paths) {
-      // Without logins, false only confirms what is so, and true was the default of earlier releases.
+      // Without logins, false only confirms what is so.
       if (!isOn && path === 'sasl.authorizer') continue;
       const inherited = path.endsWith('.protocol') ? base.securityProtocol : undefined;
       const current = inherited ?? valueAt(base, path) ?? valueAt(defaults, path);

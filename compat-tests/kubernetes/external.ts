@@ -39,6 +39,7 @@ export const external: Scenario = {
   async run(release, check) {
     await check('brokers wait for their load balancers, and advertise them', async () => {
       const values = {
+        listeners: { external: { protocol: 'PLAINTEXT' } },
         external: { enabled: true, type: 'LoadBalancer', loadBalancerSourceRanges: ['10.0.0.0/8'] },
         rackAwareness: { enabled: true },
         networkPolicy: { enabled: true },

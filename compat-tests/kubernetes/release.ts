@@ -8,15 +8,14 @@ import { waitUntil } from '../../tests/support/wait';
 import { runOk } from '../process';
 
 export const CHART = 'docker/chart';
-/** Release 0.4.0. */
-export const EARLIER_RELEASE = '6bcc529e';
+/** Release 0.7.0. */
+export const EARLIER_RELEASE = 'ca564bdb';
 const MANUAL_PAGES = [
   'docs/operate/kubernetes.md',
   'docs/operate/kubernetes-backup.md',
   'docs/operate/kubernetes-restarts.md',
   'docs/operate/kubernetes-scaling.md',
   'docs/operate/kubernetes-security.md',
-  'docs/operate/upgrade-notes.md',
 ];
 
 export interface Images {

@@ -27,7 +27,8 @@ async function failToSecure(release: Release, check: Check, atomic: string): Pro
     assert.deepEqual(await release.readyPods(), before);
   });
   await check('an upgrade that Kubernetes rejects leaves the pods alone', async () => {
-    const badService = "--set 'external.enabled=true,external.advertisedPorts={1,2,3}'";
+    const badService =
+      "--set 'external.enabled=true,listeners.external.protocol=PLAINTEXT,external.advertisedPorts={1,2,3}'";
     await assert.rejects(secure(release, `${badService} ${atomic}`), /valid range/);
     await assert.rejects(secure(release, '--set storage.size=1Gi'), /Forbidden/);
     assert.deepEqual(await release.readyPods(), before);

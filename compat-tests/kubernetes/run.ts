@@ -4,7 +4,7 @@
  *
  * By default it builds the images and starts a cluster of its own; cluster/up says what that needs.
  *
- *   --image NAME, --earlier-image NAME  use these images of today's code and of release 0.4.0
+ *   --image NAME, --earlier-image NAME  use these images of today's code and of the last release
  *   --use-kubeconfig                    use the cluster of KUBECONFIG, which must have both images. Clients run on this
  *                                       machine, so their scenarios are skipped unless it resolves the cluster's Services
  */

@@ -36,7 +36,7 @@ async function rejectsMistakes(): Promise<void> {
     [{ ...secured(), tls: {} }, /needs tls.secretName/],
     [{ ...secured(), listeners: { client: { protocol: 'PLAINTEXT' } } }, /client listener has no SASL/],
     [{ ...secured(), ...securedInside, external: { enabled: true } }, /set listeners.external.protocol/],
-    [{ external: { enabled: true, addresses: ['a', 'b'] } }, /one for each of 3 brokers/],
+    [{ ...secured(), external: { enabled: true, addresses: ['a', 'b'] } }, /one for each of 3 brokers/],
     [{ external: { enabled: true }, ports: { client: 9094 } }, /ports must differ/],
     [{ storage: { size: null } }, /missing property 'size'/],
     [
@@ -56,33 +56,66 @@ async function asksForAuthorizer(): Promise<void> {
   });
   const warning = /WARNING: There is no authorizer/;
   // Argo CD renders a running release like this, and keeps no comments.
-  const plain = await render(ownUsers(true));
+  const plain = await render(ownUsers());
   const founding = parseAllDocuments(plain)
     .map((document) => document.toJS())
     .find((object) => object?.metadata.name === 'pyralog-founding');
   assert.match(founding.metadata.annotations['pyralog/warnings'], /There is no authorizer/);
   assert.match(plain, warning);
   assert.doesNotMatch(plain, /authorizer.class.name=/);
-  assert.match(await render(ownUsers(true), ['--is-upgrade']), warning);
-  assert.match(await render({ ...ownUsers(true), founding: false }), warning);
-  assert.match(await render(ownUsers()), warning);
+  await assert.rejects(render(ownUsers(true)), /sasl.authorizer=true has no effect/);
   for (const values of [ownUsers(false), ownUsers(true, { 'authorizer.class.name': 'a' }), secured()])
     assert.doesNotMatch(await render(values), warning);
   assert.match(await render(secured()), /authorizer.class.name=/);
 }
 
-async function warnsOfLostSettings(): Promise<void> {
-  const seeds = [{ topic: 'orders', value: 2 ** 60 }];
-  for (const [values, warning] of [
-    [
-      { extraEnvVars: [{ name: 'KAFKA_CFG_NUM_PARTITIONS', value: 3 }] },
-      /WARNING: .*KAFKA_CFG_NUM_PARTITIONS/,
-    ],
-    [{ config: { 'log.retention.ms': 2 ** 60 } }, /WARNING: Helm rounds .*log.retention.ms/],
-    [{ seeds }, /WARNING: Helm rounds .* seeds/],
-    [{ seeds: [{ topic: 'orders', value: { ids: [2 ** 60] } }] }, /WARNING: Helm rounds .* seeds/],
+async function rejectsLostSettings(): Promise<void> {
+  const variable = (name: string) => ({ extraEnvVars: [{ name, value: 3 }] });
+  assert.match(await render(variable('KAFKA_CFG_NUM_PARTITIONS')), /WARNING: .*KAFKA_CFG_NUM_PARTITIONS/);
+  for (const [values, message] of [
+    [variable('KAFKA_ADMIN_TOKEN'), /do not read the variable KAFKA_ADMIN_TOKEN/],
+    [variable('KAFKA_AUTHORIZER_CLASS_NAME'), /do not read the variable/],
+    [variable('KAFKA_CFG_LOG_RETENTION_HOURS'), /do not read the variable/],
+    [{ config: { 'log.retention.ms': 2 ** 60 } }, /Helm rounds .*log.retention.ms/],
+    [{ seeds: [{ topic: 'orders', value: 2 ** 60 }] }, /Helm rounds .* seeds/],
+    [{ seeds: [{ topic: 'orders', value: { ids: [2 ** 60] } }] }, /Helm rounds .* seeds/],
+    [{ networkPolicy: { from: [{ podSelector: {} }] } }, /networkPolicy.from restricts nothing/],
+    [{ tls: { caKey: 'root.crt' } }, /tls.caKey has no effect/],
+    [{ sasl: { authorizer: true } }, /sasl.authorizer=true has no effect/],
   ] as const)
-    assert.match(await render(values), warning);
+    for (const flags of [[], ['--is-upgrade']]) await assert.rejects(render(values, flags), message);
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: This is the syntax of a config provider.
+  const config = { 'admin.token': '${env:KAFKA_ADMIN_TOKEN}' };
+  assert.doesNotMatch(await render({ ...variable('KAFKA_ADMIN_TOKEN'), config }), /WARNING/);
+}
+
+async function opensListenersOnlyOnRequest(): Promise<void> {
+  const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
+  const config = { 'admin.token': 'a', 'ssl.keystore.location': 'a', 'sasl.enabled.mechanisms': 'PLAIN' };
+  const accepted: string[] = [];
+  for (const securityProtocol of protocols)
+    for (const client of protocols)
+      for (const listener of ['controller', 'external']) {
+        const named = { protocol: securityProtocol };
+        const all = { client: { protocol: client }, controller: named, external: named };
+        const values = { securityProtocol, config, external: { enabled: true } };
+        await render({ ...values, listeners: all });
+        await render({ ...values, listeners: { ...all, [listener]: {} } }).then(
+          () => accepted.push(`${listener} ${securityProtocol} beside ${client}`),
+          (error: Error) => assert.match(error.message, new RegExp(`set listeners.${listener}.protocol`)),
+        );
+      }
+  assert.deepEqual(accepted.sort(), [
+    'controller PLAINTEXT beside PLAINTEXT',
+    'controller SASL_PLAINTEXT beside PLAINTEXT',
+    'controller SASL_PLAINTEXT beside SASL_PLAINTEXT',
+    ...protocols.map((client) => `controller SASL_SSL beside ${client}`).sort(),
+    'controller SSL beside PLAINTEXT',
+    'controller SSL beside SSL',
+    ...protocols.map((client) => `external SASL_SSL beside ${client}`).sort(),
+    'external SSL beside PLAINTEXT',
+    'external SSL beside SSL',
+  ]);
 }
 
 async function appliesUsualValues(): Promise<void> {
@@ -327,12 +360,10 @@ async function takesEarlierValues(): Promise<void> {
   const expected = [await render({}), await render(everything)];
   try {
     cpSync(CHART, chart, { recursive: true });
-    for (const commit of ['ff6f9f6b', 'f9bbe1c9', EARLIER_RELEASE, '2c27d5b5']) {
-      const file = await runOk('git', ['show', `${commit}:${CHART}/values.yaml`]);
-      assert.equal(await render(parse(file)), expected[0]);
-      writeFileSync(join(chart, 'values.yaml'), file);
-      assert.deepEqual([await render({}, [], chart), await render(everything, [], chart)], expected);
-    }
+    const file = await runOk('git', ['show', `${EARLIER_RELEASE}:${CHART}/values.yaml`]);
+    assert.equal(await render(parse(file)), expected[0]);
+    writeFileSync(join(chart, 'values.yaml'), file);
+    assert.deepEqual([await render({}, [], chart), await render(everything, [], chart)], expected);
   } finally {
     rmSync(chart, { recursive: true });
   }
@@ -352,7 +383,11 @@ export const templates: Suite = {
     );
     await report.case('values that cannot work are rejected', rejectsMistakes);
     await report.case('users of your own get an authorizer or a warning', asksForAuthorizer);
-    await report.case('settings that would be lost get a warning', warnsOfLostSettings);
+    await report.case('protections and values that would be lost are rejected', rejectsLostSettings);
+    await report.case(
+      'no listener is open or weaker unless its protocol is named',
+      opensListenersOnlyOnRequest,
+    );
     await report.case('every value has an effect, is rejected or gets a warning', () =>
       changeEachValue(render, secured()),
     );
@@ -371,6 +406,6 @@ export const templates: Suite = {
       rendersUsersJob,
     );
     await report.case('the HTTP ports use the users of one listener', choosesHttpListener);
-    await report.case("the values of earlier releases give the same objects as today's", takesEarlierValues);
+    await report.case("the values of the last release give the same objects as today's", takesEarlierValues);
   },
 };

@@ -39,9 +39,10 @@ listeners:
     # `service`: a Service for each broker, whose address never changes. `pod`: the pod's name in the headless Service.
     # Empty: `pod` with TLS, because the certificate may lack the names of the Services, and otherwise `service`.
     advertise: ""
-  # Carries all traffic between brokers.
+  # Carries all traffic between brokers. It is weaker than the client listener only if you name its protocol here.
   controller:
     protocol: ""
+  # A port outside Kubernetes lacks TLS, or is weaker than the client listener, only if you name its protocol here.
   external:
     protocol: ""
 

@@ -37,7 +37,14 @@
 {{- if and $derived.discovers (not $derived.account) -}}
   {{- fail "pods that look up their rack or load balancer need serviceAccount.name or serviceAccount.create=true" -}}
 {{- end -}}
+{{- range $key, $value := .Values.config -}}
+  {{- if and (include "pyralog.isRounded" $value) (ne (include "pyralog.text" $value) "9223372036854775807") -}}
+    {{- fail (printf "Helm rounds the value of %s in config: put it in quotes" $key) -}}
+  {{- end -}}
+{{- end -}}
+{{- if include "pyralog.isRounded" .Values.seeds }}{{ fail "Helm rounds numbers above 2^53 in seeds: put them in quotes" }}{{ end -}}
 {{- include "pyralog.validateSecurity" . -}}
+{{- include "pyralog.validateProtections" . -}}
 {{- if .Values.external.enabled }}{{ include "pyralog.validateExternal" . }}{{ end -}}
 {{- end -}}
 
@@ -83,17 +90,43 @@
 {{- end -}}
 {{- end -}}
 
-{{- define "pyralog.validateExternal" -}}
-{{- $external := .Values.external -}}
-{{- $replicas := int .Values.replicas -}}
-{{- $protocols := .Values.derived.protocols -}}
-{{- if and (ne $external.type "localhost") (not .Values.listeners.external.protocol) -}}
-  {{- range list "SASL" "SSL" -}}
-    {{- if and (contains . $protocols.client) (not (contains . $protocols.external)) -}}
-      {{- fail (printf "clients inside Kubernetes need %s, but those outside would need only %s: set listeners.external.protocol" $protocols.client $protocols.external) -}}
+{{/* Rejects a protection that would have no effect, and a listener that would be open although nobody has said so. */}}
+{{- define "pyralog.validateProtections" -}}
+{{- $values := .Values -}}
+{{- $protocols := $values.derived.protocols -}}
+{{- if and $values.networkPolicy.from (not $values.networkPolicy.enabled) -}}
+  {{- fail "networkPolicy.from restricts nothing without networkPolicy.enabled=true: set that, or remove the list" -}}
+{{- end -}}
+{{- if and (ne $values.tls.caKey "ca.crt") $values.tls.caKey (not $values.tls.secretName) -}}
+  {{- fail "tls.caKey has no effect without tls.secretName: set that, or name a trust store in config and remove tls.caKey" -}}
+{{- end -}}
+{{- if and $values.sasl.authorizer (not $values.sasl.existingSecret) (not (has "authorizer.class.name" (keys $values.config $values.secretConfig))) -}}
+  {{- fail "sasl.authorizer=true has no effect without sasl.existingSecret: set authorizer.class.name and super.users in config, or confirm that there are no ACLs with sasl.authorizer=false" -}}
+{{- end -}}
+{{- range include "pyralog.unreadVariables" . | fromYamlArray -}}
+  {{- if regexMatch "TOKEN|ALLOW|AUTHORIZER|CONSOLE|SECURITY|SASL|SSL|RETENTION|CLEANUP" . -}}
+    {{- fail (printf "the brokers do not read the variable %s: put the setting into config or secretConfig, and remove the variable" .) -}}
+  {{- end -}}
+{{- end -}}
+{{- $isExposed := and (not (empty $values.external.enabled)) (ne $values.external.type "localhost") -}}
+{{- range $listener := $isExposed | ternary (list "external" "controller") (list "controller") -}}
+  {{- $protocol := get $protocols $listener -}}
+  {{- if not (get $values.listeners $listener).protocol -}}
+    {{- range list "SASL" "SSL" -}}
+      {{- if and (contains . $protocols.client) (not (contains . $protocol)) -}}
+        {{- fail (printf "the client listener needs %s, but the %s listener would need only %s: set listeners.%s.protocol to %s, or to %s if that is intended" $protocols.client $listener $protocol $listener $protocols.client $protocol) -}}
+      {{- end -}}
+    {{- end -}}
+    {{- if and (eq $listener "external") (hasSuffix "PLAINTEXT" $protocol) -}}
+      {{- fail (printf "external.type=%s would open a port without TLS outside Kubernetes: secure the cluster, or set listeners.external.protocol to %s if that is intended" $values.external.type $protocol) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{- define "pyralog.validateExternal" -}}
+{{- $external := .Values.external -}}
+{{- $replicas := int .Values.replicas -}}
 {{- $lastService := printf "%s-%d-external" (include "pyralog.name" .) (sub $replicas 1) -}}
 {{- if and (ne $external.type "localhost") (gt (len $lastService) 63) -}}
   {{- fail (printf "the name of the Service %s has more than 63 characters: shorten the name of the release" $lastService) -}}

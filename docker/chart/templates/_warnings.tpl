@@ -1,7 +1,6 @@
 {{/*
-Values that do not do what they seem to, as a YAML list of sentences. They are no errors, because earlier releases
-accepted them, and under Argo CD or `helm template` a running release looks like a new one. Also, one file may hold the
-details of a feature that another file turns off.
+Values without effect that expose and lose nothing, as a YAML list of sentences. They are no errors, because one file
+may hold the details of a feature that another file turns off.
 */}}
 {{- define "pyralog.warnings" -}}
 {{- $values := .Values -}}
@@ -15,18 +14,21 @@ details of a feature that another file turns off.
 {{- end }}
 {{- end }}
 {{- end }}
-{{- range concat ($values.extraEnvVars | default list) ($values.extraEnv | default list) }}
-{{- if regexMatch "^(KAFKA_CFG_\\w+|(KAFKA|PYRALOG)_ADMIN_TOKEN)$" (toString .name) }}
-- The brokers do not read the variable {{ .name }}. Put settings into config or secretConfig.
+{{- range include "pyralog.unreadVariables" . | fromYamlArray }}
+- The brokers do not read the variable {{ . }}. Put settings into config or secretConfig.
 {{- end }}
+{{- end -}}
+
+{{/* The names of the variables that look like settings, and that no setting refers to, as a YAML list. */}}
+{{- define "pyralog.unreadVariables" -}}
+{{- $pattern := "^(PYRALOG_ADMIN_TOKEN|KAFKA_(CFG|ADMIN|ALLOW|AUTHORIZER|CONSOLE|LISTENER|LOG|SASL|SSL|SUPER)_\\w+)$" -}}
+{{- $variables := concat (.Values.extraEnvVars | default list) (.Values.extraEnv | default list) -}}
+{{- range $variables }}
+{{- $name := toString .name }}
+{{- $isUsed := or (toJson $.Values.config | contains (printf ":%s}" $name)) (toJson $variables | contains (printf "$(%s)" $name)) }}
+{{- if and (regexMatch $pattern $name) (not $isUsed) }}
+- {{ $name }}
 {{- end }}
-{{- range $key, $value := $values.config }}
-{{- if and (include "pyralog.isRounded" $value) (ne (include "pyralog.text" $value) "9223372036854775807") }}
-- {{ printf "Helm rounds the value of %s in config. Put it in quotes." (toJson $key) | toJson }}
-{{- end }}
-{{- end }}
-{{- if include "pyralog.isRounded" $values.seeds }}
-- Helm rounds numbers above 2^53 in seeds. Put them in quotes.
 {{- end }}
 {{- end -}}
 
@@ -46,10 +48,6 @@ external.enabled=true:
 a Service for each broker:
   external.annotations: {{ not (empty $external.annotations) }}
 {{- end }}
-{{- if not $values.networkPolicy.enabled }}
-networkPolicy.enabled=true:
-  networkPolicy.from: {{ not (empty $values.networkPolicy.from) }}
-{{- end }}
 {{- if not $values.monitoring.enabled }}
 monitoring.enabled=true:
   monitoring.scrapeInterval: {{ ne $values.monitoring.scrapeInterval "30s" }}
@@ -59,10 +57,6 @@ monitoring.enabled=true:
 {{- if not $values.rackAwareness.enabled }}
 rackAwareness.enabled=true:
   rackAwareness.nodeLabel: {{ ne $values.rackAwareness.nodeLabel "topology.kubernetes.io/zone" }}
-{{- end }}
-{{- if not $values.tls.secretName }}
-tls.secretName:
-  tls.caKey: {{ ne $values.tls.caKey "ca.crt" }}
 {{- end }}
 {{- if not $values.sasl.users }}
 sasl.users:
