@@ -5,9 +5,6 @@ import { manualStep, type Release } from './release';
 import type { Check, Scenario } from './scenario';
 import { createAuthority, issue } from './security';
 
-/** Release 0.5.0, whose pods have no generation. */
-const WITHOUT_GENERATIONS = '2c27d5b5';
-
 const secure = (release: Release, flags: string): Promise<string> =>
   release.shell(`helm upgrade pyralog docker/chart --reuse-values -f secure.yaml ${flags}`);
 
@@ -49,9 +46,9 @@ function withHelm(version: string, atomic: string): Scenario {
     prepare: helm,
     async run(release, check) {
       release.prefer(await helm());
-      await check('the chart of 0.5.0 is installed', async () => {
+      await check('the chart is installed', async () => {
         const resources = { requests: { cpu: '100m', memory: '64Mi' } };
-        await release.installEarlier(WITHOUT_GENERATIONS, { image: release.images.current, resources });
+        await release.install({ resources });
         await release.pyralog('topic create orders -p 1 -r 3');
         await release.pyralog('produce orders', 'kept\n');
         await createAuthority(release);
@@ -66,13 +63,7 @@ function withHelm(version: string, atomic: string): Scenario {
         assert.match(await release.step('secure'), /User:checkout/);
         await assertServes(release, 'SASL_SSL');
       });
-      await check("the manual's commands return to the chart of 0.5.0", async () => {
-        await release.shell(`REVISION=1\n${manualStep('roll-back-to-earlier-chart')}`);
-        await assertServes(release, 'PLAINTEXT');
-      });
-      await check("a rollback to today's chart needs no other command", async () => {
-        await release.upgrade({});
-        await secure(release, '--wait');
+      await check('a rollback needs no other command', async () => {
         await release.step('roll-back');
         await assertServes(release, 'PLAINTEXT');
       });

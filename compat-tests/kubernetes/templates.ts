@@ -252,6 +252,7 @@ async function judgesUpgrades(): Promise<void> {
     assert.doesNotMatch(await upgrade(2, 3, {}), replacesAll);
     assert.doesNotMatch(await upgrade(2, 1, change), replacesAll);
     assert.doesNotMatch(await upgrade(3, 4, change, { replicas: 4 }), replacesAll);
+    await assert.rejects(upgrade(3, 3, {}, { template: {} }), /chart before 0.6.0/);
     await assert.rejects(upgrade(2, 3, change), /only 2 of 3 pods/);
     await assert.rejects(upgrade(1, 1, change), /only 1 of 3 pods/);
     await assert.rejects(upgrade(2, 1, {}, { updateStrategy: { type: 'OnDelete' } }), /only 2 of 3 pods/);

@@ -1,4 +1,4 @@
-/** A release of 0.4.0 is upgraded, restarted, scaled and rolled back, while clients use it. */
+/** A release of the last version is upgraded, restarted, scaled and rolled back, while clients use it. */
 import assert from 'node:assert/strict';
 import { fetchJars } from '../jvm';
 import { EARLIER_RELEASE, type Release } from './release';
@@ -30,7 +30,7 @@ export const upgrade: Scenario = {
   prepare: () => fetchJars('java'),
   async run(release, check) {
     let traffic: Traffic;
-    await check('the chart and image of 0.4.0 serve clients', async () => {
+    await check('the chart and image of the last version serve clients', async () => {
       await release.shell('kubectl create secret generic credentials --from-literal=token=admin-token');
       await release.installEarlier(EARLIER_RELEASE, values);
       await release.pyralog('topic create orders -p 3 -r 3');
@@ -62,19 +62,16 @@ export const upgrade: Scenario = {
       await release.wipe(1);
       await release.untilReady(3);
     });
-    await check('the release is rolled back to 0.4.0, and the advertised addresses stay', async () => {
+    await check('the release is rolled back, and the advertised addresses stay', async () => {
       await release.shell('helm rollback pyralog 1 --wait');
       await release.shell(`for n in 0 1 2; do kcat -L -m 30 -b pyralog-broker-$n.${release.namespace}; done`);
       await traffic.flows();
     });
     await check('no record is lost or duplicated', () => traffic.assertExactCount());
-    await check(
-      'a second upgrade takes those Services over, and an uninstallation deletes them',
-      async () => {
-        await release.upgrade({ updateStrategy: { type: 'OnDelete' } }, '');
-        await release.shell('helm uninstall pyralog');
-        assert.equal(await release.shell('kubectl get services -o name'), '');
-      },
-    );
+    await check('a second upgrade succeeds, and an uninstallation deletes all Services', async () => {
+      await release.upgrade({ updateStrategy: { type: 'OnDelete' } }, '');
+      await release.shell('helm uninstall pyralog');
+      assert.equal(await release.shell('kubectl get services -o name'), '');
+    });
   },
 };

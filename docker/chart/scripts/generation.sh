@@ -26,8 +26,6 @@ serve_state() { nc -z -w 2 localhost "$1" 2>/dev/null || perl "${BASH_SOURCE%/*}
 
 # The volume remembers its generation, so that a rollback is noticed too. A full volume must not prevent the start.
 note_generation() {
-  # The pods of earlier charts have no generation.
-  [ -n "${GENERATION-}" ] || return 0
   [ "$(cat "$generation_file" 2>/dev/null || echo 0)" != "$GENERATION" ] || return 0
   touch "$replacing_file"
   echo none >"$generation_file" || true

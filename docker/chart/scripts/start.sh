@@ -6,7 +6,7 @@ set -euo pipefail
 note_generation
 # An earlier container of this pod may have left it.
 rm -f "$state_file"
-# A rollback to an earlier chart removes these scripts from the ConfigMap while the probe still needs them.
+# An upgrade or a rollback changes the ConfigMap while this pod still runs.
 cp /etc/pyralog/scripts/{ready.sh,generation.sh,serve-file.pl} /run/pyralog/
 
 client=$PYRALOG_BOOTSTRAP

@@ -2,10 +2,9 @@
 What `helm upgrade` finds in Kubernetes, as YAML. `helm template` finds nothing, and so renders the same every time.
 This reads only objects of the release, because whoever runs Helm may have no permission for pods.
 
-generation    That of the StatefulSet's template. Empty for an earlier chart.
+generation    That of the StatefulSet's template.
 hasRun        False only for an installation, or for a release that may still found a cluster and shows no sign of one.
 voters        The number of voters with which the pods were started.
-keptServices  The number of pods that the release had under a chart without a Service for each broker.
 */}}
 {{- define "pyralog.live" -}}
 {{- if .Release.IsUpgrade -}}
@@ -18,14 +17,14 @@ keptServices  The number of pods that the release had under a chart without a Se
 {{- $count := dig "spec" "replicas" 0 $set | int -}}
 {{- $ready := dig "status" "readyReplicas" 0 $set -}}
 {{- $generation := dig "spec" "template" "metadata" "labels" "pyralog/generation" "" $set -}}
+{{- if and $set (not $generation) -}}
+  {{- fail "this release has a chart before 0.6.0. Run `helm uninstall`, which keeps the volumes, and install it again under the same name, with founding=false and its number of voters" -}}
+{{- end -}}
 {{- /* While the pods of a failed installation are replaced, some count as ready although no cluster exists. */ -}}
 {{- if and (int $generation) (ne $permission "0") (not $wasReady) (lt (int $ready) $count) }}{{ $ready = 0 }}{{ end -}}
 generation: {{ quote $generation }}
-peersSelectGeneration: {{ lookup "v1" "Service" .Release.Namespace (printf "%s-peers" $name) | default dict | dig "spec" "selector" "pyralog/generation" "" | empty | not }}
 hasRun: {{ or (eq $permission "0") $ready $wasReady (and $set (eq $count 0)) .Values.maintenance | empty | not }}
-{{- /* Earlier charts kept the number only in the arguments. */}}
-voters: {{ $recorded.voters | default (regexFindAll "@" (regexFind "quorum\\.voters=[^\"]*" $spec) -1 | len) }}
-keptServices: {{ dig "keptServices" $count $recorded }}
+voters: {{ $recorded.voters | default 0 }}
 count: {{ $count }}
 ready: {{ $ready }}
 updated: {{ dig "status" "updatedReplicas" 0 $set }}
@@ -69,8 +68,6 @@ which Helm renders nothing, and it needs no permissions.
 {{- $_ := set $pod.metadata.labels "pyralog/generation" $generation -}}
 {{- $_ := set $derived "pod" $pod -}}
 {{- $_ := set $derived "generation" $generation -}}
-{{- /* Pods of an earlier chart stop at once only if they find no peer that stays. Helm 3 would not remove this selector. */ -}}
-{{- $_ := set $derived "peersSelectGeneration" (or (and $isNew (not $derived.live.generation)) $derived.live.peersSelectGeneration) -}}
 {{- $_ := set $derived "minReadySeconds" .Values.minReadySeconds -}}
 {{- if and (kindIs "invalid" .Values.minReadySeconds) (eq $derived.advertise "pod") -}}
   {{- /* Java keeps a pod's old address for 30 s. The next broker must not hand its partitions to that pod any earlier. */ -}}

@@ -9,9 +9,8 @@ data:
   replicas: {{ quote .Values.replicas }}
   # How long pre-stop.sh waits in any case.
   pauseSeconds: {{ int .Values.derived.pauseSeconds | quote }}
-  # The next upgrade keeps these numbers.
+  # The next upgrade keeps this number.
   voters: {{ quote .Values.derived.voters }}
-  keptServices: {{ int .Values.derived.live.keptServices | quote }}
   {{- range $path, $_ := .Files.Glob "scripts/*" }}
   {{ base $path }}: | {{- $.Files.Get $path | trim | nindent 4 }}
   {{- end }}

@@ -58,29 +58,11 @@ spec:
   publishNotReadyAddresses: true
   selector:
     {{- include "pyralog.selector" . | nindent 4 }}
-    {{- if .Values.derived.peersSelectGeneration }}
-    pyralog/generation: {{ quote .Values.derived.generation }}
-    {{- end }}
   ports:
     - name: client
       port: {{ .Values.ports.client }}
 {{- end }}
 {{- $external := .Values.external }}
-{{- $kept := int .Values.derived.live.keptServices }}
-{{- range until $kept }}
----
-# Makes an uninstallation delete the kept Service of the same name.
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ $name }}-broker-{{ . }}
-  labels: {{- include "pyralog.labels" $ | nindent 4 }}
-  annotations:
-    helm.sh/hook: post-delete
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
-spec:
-  clusterIP: None
-{{- end }}
 {{- range until (int .Values.replicas) }}
 ---
 # An address that outlives the pod. It exists even if it is not advertised, so that a rolling update can change that.
@@ -89,11 +71,6 @@ kind: Service
 metadata:
   name: {{ $name }}-broker-{{ . }}
   labels: {{- include "pyralog.labels" $ | nindent 4 }}
-  {{- if lt . $kept }}
-  annotations:
-    # After a rollback to a chart without this Service, the broker advertises it until its pod has been replaced.
-    helm.sh/resource-policy: keep
-  {{- end }}
 spec:
   publishNotReadyAddresses: true
   selector:
