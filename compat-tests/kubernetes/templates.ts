@@ -84,8 +84,7 @@ async function rejectsLostSettings(): Promise<void> {
     [{ sasl: { authorizer: true } }, /sasl.authorizer=true has no effect/],
   ] as const)
     for (const flags of [[], ['--is-upgrade']]) await assert.rejects(render(values, flags), message);
-  // biome-ignore lint/suspicious/noTemplateCurlyInString: This is the syntax of a config provider.
-  const config = { 'admin.token': '${env:KAFKA_ADMIN_TOKEN}' };
+  const config = { 'admin.token': `\${env:KAFKA_ADMIN_TOKEN}` };
   assert.doesNotMatch(await render({ ...variable('KAFKA_ADMIN_TOKEN'), config }), /WARNING/);
 }
 

@@ -1,6 +1,8 @@
 /** File operations for commands that write a directory. */
+
 import fs from 'node:fs/promises';
 import { processMemoryBytes, SMALL_MEMORY_BYTES } from '../../protocol/batch';
+import { FILE_MODE } from '../base/file-modes';
 import { open, whenReleased } from '../host/node/held-files';
 
 export async function syncDirectory(path: string): Promise<void> {
@@ -23,7 +25,7 @@ export function syncFile(path: string): Promise<void> {
 
 /** The contents are durable when this resolves; the name only after `syncDirectory`. */
 export async function writeDurably(path: string, contents: string | Buffer): Promise<void> {
-  const file = await open(path, 'w');
+  const file = await open(path, 'w', FILE_MODE);
   try {
     await file.writeFile(contents);
     await file.sync();

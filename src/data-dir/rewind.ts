@@ -2,9 +2,11 @@
  * The files with which a data directory goes back in time. A command leaves a mark, and the next start replaces the
  * mark with floors (see `IdFloors`). That cannot happen earlier, because the marked directory may be copied.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { DIRECTORY_MODE } from '../base/file-modes';
 import {
   highestFloors,
   ID_FLOORS_PATH,
@@ -38,7 +40,7 @@ function readJson<T>(store: string, path: string, parse: (text: string) => T): T
 }
 
 async function writeJson(store: string, path: string, value: IdFloors): Promise<void> {
-  if ((await mkdir(join(store, STATES_FOLDER), { recursive: true })) !== undefined)
+  if ((await mkdir(join(store, STATES_FOLDER), { recursive: true, mode: DIRECTORY_MODE })) !== undefined)
     await syncDirectory(store);
   await writeDurably(join(store, `${path}.new`), JSON.stringify(storedFloors(value)));
   await publish(join(store, `${path}.new`), join(store, path));

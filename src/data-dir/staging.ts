@@ -2,9 +2,11 @@
  * Writes new directories so that neither a failure nor a power loss leaves one that looks complete: the files are written
  * under another name, synced, and then renamed.
  */
+
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { DIRECTORY_MODE } from '../base/file-modes';
 import {
   type DirectoryLock,
   DirectoryLockedError,
@@ -30,7 +32,7 @@ export const removeTree = (path: string): Promise<void> => rm(path, { recursive:
 
 /** A data directory holds credentials, so its copy is no more accessible than the original. */
 export const modeOfCopy = async (original: string): Promise<number> =>
-  ((await stat(original)).mode & 0o777) | 0o700;
+  ((await stat(original)).mode & DIRECTORY_MODE) | 0o700;
 
 /** False for the names of a directory's lock and of the file system. */
 export const isContent = (name: string): boolean => !isLockName(name) && name !== 'lost+found';
@@ -46,7 +48,7 @@ async function createDirectory(directory: string, mode?: number): Promise<void> 
 }
 
 /** Replaces whatever an interrupted command left at `path` with an empty directory. */
-export async function resetDirectory(path: string, mode?: number): Promise<void> {
+export async function resetDirectory(path: string, mode = DIRECTORY_MODE): Promise<void> {
   await removeTree(path);
   await createDirectory(path, mode);
 }
@@ -59,7 +61,7 @@ export async function resetDirectory(path: string, mode?: number): Promise<void>
 export async function claimDirectory(
   directory: string,
   prepare: (names: readonly string[]) => Promise<void>,
-  mode?: number,
+  mode = DIRECTORY_MODE,
 ): Promise<DirectoryLock> {
   await createDirectory(directory, mode);
   const lock = await lockDirectory(directory);
@@ -113,7 +115,7 @@ export interface BuildOptions {
  */
 export async function buildDirectory<T>(
   target: string,
-  { command, earlierNames, mode }: BuildOptions,
+  { command, earlierNames, mode = DIRECTORY_MODE }: BuildOptions,
   write: (directory: string) => Promise<T>,
 ): Promise<T> {
   if (existsSync(target)) throw new RescueError(`${target} already exists`);

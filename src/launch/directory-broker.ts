@@ -3,8 +3,10 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { nodeDisk } from '../../storage';
+import { DIRECTORY_MODE } from '../base/file-modes';
 import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import { listElements } from '../config/keys';
+import { closeToOthers } from '../data-dir/file-access';
 import { storeDirectory } from '../data-dir/location';
 import { readIdFloors, readRewindMark, saveIdFloors } from '../data-dir/rewind';
 import type { Host } from '../host/host';
@@ -45,6 +47,11 @@ export async function startInDirectory(
   });
   let broker: RunningBroker;
   try {
+    const open = closeToOthers(directory);
+    if (open.length > 0)
+      rest.logger.warn(
+        `Other users of this machine can read ${open.join(', ')} in ${directory}, and the broker cannot change that. Have their owner run chmod o= on them`,
+      );
     if (initialFloors !== undefined && !hasIdentity(directory) && readIdFloors(directory) === undefined)
       await saveIdFloors(directory, initialFloors);
     const idFloors = await idFloorsOf(directory, rest.logger);
@@ -129,7 +136,7 @@ const hasPartitionsOfKafka = (directory: string): boolean =>
 
 function makeDirectory(directory: string): void {
   try {
-    makeWithParents(directory);
+    makeWithParents(directory, DIRECTORY_MODE);
   } catch (error) {
     const reason = (error as Error).message;
     throw new DataDirectoryError(`Cannot create data directory ${directory}: ${reason}`, { cause: error });
@@ -137,12 +144,12 @@ function makeDirectory(directory: string): void {
 }
 
 /** Node's `recursive` option never returns where the system rejects every new directory, as in `/proc`. */
-function makeWithParents(directory: string): void {
+function makeWithParents(directory: string, mode?: number): void {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true) return;
   const parent = dirname(directory);
   if (parent !== directory) makeWithParents(parent);
   try {
-    mkdirSync(directory);
+    mkdirSync(directory, mode);
   } catch (error) {
     // Another broker may have created the same parent concurrently.
     const isThere = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true;

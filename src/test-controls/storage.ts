@@ -4,6 +4,7 @@ import { constants } from 'node:fs';
 import { link, mkdir, open, readdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isStoreName, type MemoryDisk, ROW_SIZE_BYTES, rowIndex } from '../../storage';
+import { DIRECTORY_MODE } from '../base/file-modes';
 import type { RunningBroker } from '../broker/broker';
 import { STATES_FOLDER } from '../data-dir/location';
 import { saveIdFloors } from '../data-dir/rewind';
@@ -151,7 +152,7 @@ async function copyData(from: string, to: string): Promise<void> {
   const copy = (path: string): Promise<void> =>
     copyFile(join(from, path), join(to, path), constants.COPYFILE_FICLONE);
   const { files, logs } = await ownFiles(from);
-  await mkdir(join(to, LOGS), { recursive: true });
+  await mkdir(join(to, LOGS), { recursive: true, mode: DIRECTORY_MODE });
   for (const file of files) if (!transient.test(file)) await copy(file);
   for (const [log, segments] of logs) {
     await mkdir(join(to, log), { recursive: true });

@@ -8,6 +8,7 @@ import path from 'node:path';
 import { assert } from '../../src/base/assert';
 import type { DescriptorShare } from '../../src/base/descriptor-ledger';
 import { planDescriptors } from '../../src/base/descriptor-plan';
+import { DIRECTORY_MODE, FILE_MODE } from '../../src/base/file-modes';
 import type { BlockingLimit } from './blocking';
 import type { Disk, DiskErrorCode, DiskFile, DiskSpace, Done, OpenOptions } from './disk';
 import { DiskError } from './disk';
@@ -336,7 +337,7 @@ class NodeDisk implements Disk {
       openOne(at, absolute, { flags, mode, device }, done);
       return;
     }
-    fs.open(absolute, flags | durable.direct, 0o644, (error, writeDescriptor) => {
+    fs.open(absolute, flags | durable.direct, FILE_MODE, (error, writeDescriptor) => {
       if (error?.code === 'EINVAL') {
         // The failed call has already created the file, so the next one must not demand a new file.
         const again = flags & ~fs.constants.O_EXCL;
@@ -429,7 +430,7 @@ function openOne(
   { flags, mode, device }: { flags: number; mode: WriteMode; device: Device },
   done: Done<DiskFile>,
 ): void {
-  fs.open(absolute, flags, 0o644, (error, descriptor) => {
+  fs.open(absolute, flags, FILE_MODE, (error, descriptor) => {
     if (error !== null) return fail(done, diskError(error, 'open', at));
     done(null, new NodeFile(at, descriptor, descriptor, mode, device));
   });
@@ -449,7 +450,7 @@ export function nodeDisk(rootDirectory: string, nowMs: () => number, segmentFile
 
 /** With `recursive`, Node reports most errors as ENOENT, among them a full disk and a shortage of memory. */
 function makeDirectories(absolute: string, done: fs.NoParamCallback, mayLackParent = true): void {
-  fs.mkdir(absolute, (error) => {
+  fs.mkdir(absolute, DIRECTORY_MODE, (error) => {
     const parent = path.dirname(absolute);
     if (error?.code === 'EEXIST')
       fs.stat(absolute, (failure, found) => done(failure ?? (found.isDirectory() ? null : error)));

@@ -1,6 +1,8 @@
 /** `kafka-storage`: generates cluster ids and formats data directories. */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { FILE_MODE } from '../../base/file-modes';
 import { saltPassword } from '../../client/admin/passwords';
 import { randomOctets } from '../../client/random';
 import { firstUserText, parseFirstUser } from '../../config/first-users';
@@ -142,7 +144,7 @@ async function format(settings: Settings, options: ParsedOptions, terminal: Term
       ...(users === '' ? [] : [`${USERS}=${users.replaceAll('\\', '\\\\')}`]),
     ];
     mkdirSync(directory, { recursive: true });
-    writeFileSync(join(directory, META), `${lines.join('\n')}\n`);
+    writeFileSync(join(directory, META), `${lines.join('\n')}\n`, users === '' ? {} : { mode: FILE_MODE });
     const kind = directory === metadataDirectoryOf(settings) ? metadataKind : 'data';
     await terminal.print(
       `Formatting ${kind} directory ${directory} with metadata.version ${LATEST_VERSION}.\n`,

@@ -1,6 +1,8 @@
 /** Chooses a backup, and downloads its files. */
+
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { DIRECTORY_MODE } from '../../base/file-modes';
 import { open } from '../../host/node/held-files';
 import { contentsOfReport } from '../backup';
 import { withDirectory } from '../directory';
@@ -51,7 +53,7 @@ export async function downloadFiles(
   const problems: string[] = [];
   const stored = skipsDamaged ? await bucket.list('chunks/') : null;
   // Only the owner can read it: a backup holds credentials.
-  await mkdir(to, { recursive: true, mode: 0o700 });
+  await mkdir(to, { recursive: true, mode: DIRECTORY_MODE });
   for (const folder of index.folders) await mkdir(join(to, folder), { recursive: true });
   await inParallel(index.files, transfersAtOnce(), async ({ chunks, path }) => {
     const isOfPartition = kindOf(index) === 'node' ? path.startsWith('logs/') : path.endsWith('.log');
@@ -82,7 +84,7 @@ export async function downloadFiles(
 export async function restoreBackup(bucket: Bucket, to: string, wantedId: string | null) {
   const { id, index } = await backupToRestore(bucket, wantedId);
   // Only the owner can read it: the directory holds credentials.
-  return buildDirectory(to, { command: 'restore', mode: 0o700 }, async (unfinished) => {
+  return buildDirectory(to, { command: 'restore' }, async (unfinished) => {
     await downloadFiles(bucket, index, unfinished);
     const contents = contentsOfReport(await withDirectory(unfinished, verifyReport));
     if (contents.problems.length > index.problems.length)

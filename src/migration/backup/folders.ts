@@ -131,7 +131,7 @@ export async function restoreFolder(
   }
   const stored = await readBackupManifest(folder);
   const manifest = skipsDamaged ? await withoutDamaged(folder, stored) : stored;
-  const { layout } = await buildDirectory(to, { command: 'restore', mode: 0o700 }, (staged) =>
+  const { layout } = await buildDirectory(to, { command: 'restore' }, (staged) =>
     restoreCluster(folder, manifest, staged, options, warn),
   ).catch(async (error: unknown) => {
     if (!(error instanceof KafkaDirectoryError)) throw error;

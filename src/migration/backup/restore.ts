@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogKey, LogStore } from '../../../storage';
+import { DIRECTORY_MODE } from '../../base/file-modes';
 import { partitionKey, partitionName } from '../../client/admin/offsets';
 import { ResourceType } from '../../config/config-entry';
 import { MIRROR_NAME } from '../../config/mirror-config';
@@ -75,7 +76,7 @@ export async function restoreCluster(
     isVoter: layout.voterIds.includes(nodeId),
   }));
   const paths = nodes.flatMap(({ path }) => path ?? []);
-  for (const path of paths) await mkdir(path, { recursive: true, mode: 0o700 });
+  for (const path of paths) await mkdir(path, { recursive: true, mode: DIRECTORY_MODE });
   await withNewStores(clusterId, nodes, (stores) =>
     new ClusterLoad({ folder, incarnations, manifest, metadata, layout, stores, warn }).run(),
   );

@@ -33,7 +33,7 @@ export function backUpCluster(
   warn: (message: string) => void,
 ): Promise<SavedBackup> {
   // Only the owner can read it: the metadata holds credentials.
-  return buildDirectory(folder, { command: 'backup', mode: 0o700 }, async (staged) => {
+  return buildDirectory(folder, { command: 'backup' }, async (staged) => {
     const createdMs = Date.now();
     const copies = new PartitionCopies(cluster, staged);
     const { brokers, cut } = await withoutCompaction(cluster, async (brokers) => {

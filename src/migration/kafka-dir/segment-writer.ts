@@ -1,7 +1,9 @@
 /** Writes the segment files of one partition in Kafka's layout. Kafka builds the indexes when it loads them. */
+
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { baseOffsetOf, nextOffsetOf, sizeBytesOf } from '../../../protocol/batch';
+import { DIRECTORY_MODE } from '../../base/file-modes';
 import { syncDirectory } from '../../data-dir/files';
 import { SEGMENT_OFFSETS_MAX, segmentName } from './segments';
 
@@ -59,7 +61,7 @@ export class SegmentWriter {
   }
 
   async #roll(baseOffset: number): Promise<void> {
-    if (this.#file === null) await mkdir(this.#folder, { recursive: true });
+    if (this.#file === null) await mkdir(this.#folder, { recursive: true, mode: DIRECTORY_MODE });
     else await this.#file.sync();
     await this.close();
     this.#file = await open(join(this.#folder, segmentName(baseOffset)), 'ax');

@@ -336,7 +336,9 @@ test.each(['../out', 'a/../../out', '/etc/passwd', 'a\\..\\out', 'C:/out', 'nul\
 test.each(['ENOSPC', 'ENOMEM'])('a directory that cannot be created for %s has that error', async (code) => {
   const mkdir = jest.spyOn(fs, 'mkdir').mockImplementation(((...args: unknown[]) => {
     // As Node does with `recursive`.
-    const error = Object.assign(new Error('refused'), { code: args.length > 2 ? 'ENOENT' : code });
+    const error = Object.assign(new Error('refused'), {
+      code: typeof args[1] === 'object' ? 'ENOENT' : code,
+    });
     setImmediate(args.at(-1) as (error: Error) => void, error);
   }) as never);
   const outcome = await codeOf(call((done: Done) => disk.makeDirectory('a', done)));
@@ -369,7 +371,11 @@ test.each([
   [['EEXIST'], 'ENOENT makeDirectory'],
 ])('calls of mkdir that end with %j give %s', async (codes, expected) => {
   const left = [...codes];
-  const mkdir = jest.spyOn(fs, 'mkdir').mockImplementation(((_at: string, done: fs.NoParamCallback) => {
+  const mkdir = jest.spyOn(fs, 'mkdir').mockImplementation(((
+    _at: string,
+    _mode: number,
+    done: fs.NoParamCallback,
+  ) => {
     const code = left.shift();
     setImmediate(() => done(code ? Object.assign(new Error('failed'), { code }) : null));
   }) as never);

@@ -1,9 +1,11 @@
 /** Writes the data of a stopped cluster as the log directory of one Kafka node that is broker and controller. */
+
 import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { encodeGroupRecord } from '../../../../protocol';
 import { batchPositions, maxTimestampOf, producerIdOf } from '../../../../protocol/batch';
 import { readClusterId } from '../../../../storage';
+import { DIRECTORY_MODE } from '../../../base/file-modes';
 import { type OpenedDirectory, withDirectory } from '../../../data-dir/directory';
 import { inParallel, syncDirectory, writeDurably } from '../../../data-dir/files';
 import { modeOfCopy } from '../../../data-dir/staging';
@@ -352,7 +354,7 @@ class ExportCopy {
     fill: (writer: SegmentWriter) => Promise<number>,
   ): Promise<void> {
     const folder = join(this.#directory, name);
-    await mkdir(folder);
+    await mkdir(folder, DIRECTORY_MODE);
     await writeDurably(join(folder, PARTITION_METADATA), `version: 0\ntopic_id: ${uuidToBase64(topicId)}`);
     const writer = new SegmentWriter(folder, startOffset);
     try {
