@@ -84,10 +84,6 @@ const emptyReplica = (topicId: string): Replica => ({
 export class SchemasLog {
   /** Clients may have cached ids up to this one, although the topic has lost them. */
   idFloor = 0;
-  /** The id and leader epoch of the topic at the last read. A restore changes them. */
-  #term = '';
-  /** The value of `#term` for which the brokers have reported their floors. */
-  #floorTerm: string | null = null;
   readonly #cluster: Cluster;
   readonly #topic: string;
   #replica = emptyReplica('');
@@ -119,13 +115,10 @@ export class SchemasLog {
     return this.#nextRead;
   }
 
-  /** Pyralog's brokers know which ids to skip after a restore. A broker that has joined since does not. */
+  /** Pyralog's brokers know which ids to skip after a restore, which may leave no trace in the topic. */
   async raiseIdFloor(): Promise<void> {
-    const term = this.#term;
-    if (this.#floorTerm === term) return;
     const { reports } = await gatherReports(this.#cluster, 'schema-id-floor', {});
     this.idFloor = Math.max(this.idFloor, ...reports.values());
-    if (reports.size > 0) this.#floorTerm = term;
   }
 
   /**
@@ -223,7 +216,6 @@ export class SchemasLog {
     const replica = this.#rebuilt ?? this.#replica;
     while (replica.nextOffset < endOffset) await this.#fetch(topic, replica, endOffset);
     replica.readAtMs = Date.now();
-    this.#term = `${topic.id} ${topic.partitions[0]!.leaderEpoch}`;
     if (this.#rebuilt === null) return;
     this.idFloor = Math.max(this.idFloor, this.state.maxId(DEFAULT_CONTEXT));
     [this.#replica, this.#rebuilt] = [replica, null];
