@@ -46,8 +46,8 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
     name: 'a cancelled read advances the consumer',
     rule: 'records are served or reported',
     file: 'src/services/rest/consumer/instance.ts',
-    find: 'if (!isCancelled()) {',
-    replace: 'if (!snapshot.isStale()) {',
+    find: 'if (!isCancelled()) return',
+    replace: 'if (!snapshot.isStale()) return',
     simulation: 'tests/src/services/rest/consumers.test.ts',
   },
   {
