@@ -1,9 +1,11 @@
 /** Finds and authorizes the partitions of a Fetch request, or of its session. */
+
 import { asOffset, ErrorCode, type FetchRequest } from '../../protocol';
 import type { TopicImage } from '../metadata/types';
 import { byPosition } from '../partition/active-partitions';
 import type { FetchOutcome, Partition } from '../partition/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
+import { denial } from './denial';
 import type { RequestedPartition, SessionPartition } from './fetch/fetch-session';
 import type { RequestContext } from './handler';
 import { findTopic, topicMissing } from './topics';
@@ -63,7 +65,7 @@ export function requestedParts(
           ? found === undefined
             ? topicMissing(topic, isByTopicId)
             : missingPartition(existing)
-          : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          : denial(ErrorCode.TOPIC_AUTHORIZATION_FAILED, context),
         sessionPartition: null,
         outcome: null,
         preferredReplica: null,
@@ -88,7 +90,7 @@ export function sessionParts(
       ? found === undefined
         ? deletedTopicError(context, sessionPartition, context.header.apiVersion >= 13)
         : missingPartition(existing)
-      : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+      : denial(ErrorCode.TOPIC_AUTHORIZATION_FAILED, context);
     parts.push(sessionPart(sessionPartition, isFollower ? undefined : existing, missing));
   }
   return parts;

@@ -1,6 +1,7 @@
 /** Guards check a client's permissions before a handler runs. */
 import { ErrorCode } from '../../../protocol';
 import { CLUSTER_NAME, Resource } from '../../security/authorizer/actions';
+import { denial } from '../denial';
 import type { Handled, Handler, RequestContext } from '../handler';
 import { withPromise } from '../with-promise';
 
@@ -24,9 +25,10 @@ const refusals: Readonly<Record<number, ErrorCode>> = {
   [Resource.transactionalId]: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 };
 
-export function errorFor({ permissions }: RequestContext, required: RequiredPermission): ErrorCode {
+export function errorFor(context: RequestContext, required: RequiredPermission): ErrorCode {
   if (typeof required === 'number') return required;
-  return required === null || permissions.may(...required) ? ErrorCode.NONE : refusals[required[1]]!;
+  if (required === null || context.permissions.may(...required)) return ErrorCode.NONE;
+  return denial(refusals[required[1]]!, context);
 }
 
 /** @param check  Returns the error that rejects the whole request, or NONE. */

@@ -8,8 +8,10 @@ import {
 } from '../../../protocol';
 import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
 import { isMalformed, requestedTopics } from '../03-metadata';
+import { denial } from '../denial';
 import type { RequestContext } from '../handler';
 import { findTopic } from '../topics';
+import { turnAway } from '../turn-away';
 import { changed, type Guard } from './guard';
 
 type Response = InputOf<typeof MetadataResponse>;
@@ -44,11 +46,11 @@ export const metadataGuard: Guard<MetadataRequest, Response> = (handler) => ({
         errorCode: codes[at]!,
       }))
       .filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
-    return changed(handler.handle({ ...request, topics: allowed }, context), (response) => ({
-      ...response,
+    return changed(handler.handle({ ...request, topics: allowed }, context), (response) => {
       // In version 0 an empty list asks for all topics.
-      topics: [...(allowed.length === 0 ? [] : response.topics), ...refused],
-    }));
+      const described = allowed.length === 0 ? [] : response.topics;
+      return turnAway({ ...response, topics: [...described, ...refused] }, context);
+    });
   },
 });
 
@@ -65,5 +67,5 @@ function errorOfTopic(requested: Requested, request: MetadataRequest, context: R
     (!wouldCreate ||
       permissions.sees(create, Resource.cluster, CLUSTER_NAME) ||
       permissions.may(create, Resource.topic, name));
-  return isAllowed ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  return isAllowed ? ErrorCode.NONE : denial(ErrorCode.TOPIC_AUTHORIZATION_FAILED, context);
 }

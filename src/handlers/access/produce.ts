@@ -1,6 +1,7 @@
 /** Authorization of Produce, on the topics and on the transactional id. */
-import { ErrorCode, type ProduceRequest } from '../../../protocol';
+import type { ProduceRequest } from '../../../protocol';
 import { Operation, Resource } from '../../security/authorizer/actions';
+import { isRetried } from '../rejected-batches';
 import { transactionalBatches } from '../transactional-produce';
 import { each } from './each';
 import { all, changed, type Guard, whole } from './guard';
@@ -23,12 +24,11 @@ const ofTransaction = whole((request: ProduceRequest) =>
     : [write, Resource.transactionalId, request.transactionalId],
 );
 
-/** The producer retries these batches, and its later ones must not overtake them once this broker knows the topic. */
-const notingUnknownTopics: Guard<ProduceRequest> = (handler) => ({
+/** The producer retries these batches, and its later ones must not overtake them once this broker has caught up. */
+const notingRetries: Guard<ProduceRequest> = (handler) => ({
   ...handler,
   errorResponse(request, errorCode, context) {
-    if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID)
-      context.broker.rejectedBatches.rejectedAll(request, errorCode);
+    if (isRetried(errorCode)) context.broker.rejectedBatches.rejectedAll(request, errorCode);
     return handler.errorResponse(request, errorCode, context);
   },
 });
@@ -37,5 +37,5 @@ export const produceGuard = all(
   toldByClosing,
   ofTransaction,
   each('topicData', 'responses', topicPermission(write, 13)),
-  notingUnknownTopics,
+  notingRetries,
 );

@@ -1,4 +1,5 @@
 /** Authorization of the transaction APIs. */
+
 import {
   type AddPartitionsToTxnRequest,
   type AddPartitionsToTxnResponse,
@@ -9,6 +10,7 @@ import {
 } from '../../../protocol';
 import { isInternalTopicName } from '../../metadata/topic-names';
 import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
+import { denial } from '../denial';
 import type { RequestContext } from '../handler';
 import { findTopic } from '../topics';
 import { each } from './each';
@@ -45,7 +47,7 @@ export const addPartitionsGuard: Guard<AddPartitionsToTxnRequest, Added> = (hand
     const denied = new Set(topics.map(({ name }) => name).filter((name) => !mayWrite(name, context)));
     if (denied.size === 0) return handler.handle(request, context);
     const codeOf = (name: string, partition: number): ErrorCode => {
-      if (denied.has(name)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+      if (denied.has(name)) return denial(ErrorCode.TOPIC_AUTHORIZATION_FAILED, context);
       const isThere = findTopic(context, { name })?.partitions[partition] !== undefined;
       return isThere ? ErrorCode.OPERATION_NOT_ATTEMPTED : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     };
