@@ -124,7 +124,8 @@ export function dispatcher(
     const headerVersion = isServed ? requestHeaderVersion(api.request, apiVersion) : 1;
     const header = decodeRequestHeader(frame.buffer, headerVersion, clientIds);
     const permissions = permissionsOf(connection, api.name);
-    const arrival = services.metadata.image;
+    // Other brokers log in before this one has opened its metadata log.
+    const arrival = services.metadata?.image;
     const context: RequestContext = {
       header,
       connection,

@@ -48,6 +48,7 @@ export class MemoryClient implements StreamHandler {
   readonly frames: Buffer[] = [];
   #received = Buffer.alloc(0);
   #stream: Stream | null = null;
+  clientId = 'memory';
   #correlationId = 0;
   readonly #memory = Buffer.alloc(64 * 1024);
 
@@ -98,7 +99,7 @@ export class MemoryClient implements StreamHandler {
 
   /** Correlation ids count from 1. */
   send<F extends Fields>(message: Message<F>, version: number, body: InputOf<Message<F>>): void {
-    const header = { correlationId: ++this.#correlationId, clientId: 'memory' };
+    const header = { correlationId: ++this.#correlationId, clientId: this.clientId };
     this.sendBytes(Buffer.concat(encodeRequest(message, version, header, body)));
   }
 

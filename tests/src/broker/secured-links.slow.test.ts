@@ -1,6 +1,6 @@
 // The simulated network has no TLS, so SASL_PLAINTEXT is the stronger protocol here.
 import { CreateAclsRequest, CreateAclsResponse } from '../../../protocol';
-import { encodeHello } from '../../../src/cluster/hello';
+import { encodeHello, LINK_CLIENT_ID } from '../../../src/cluster/hello';
 import { Endpoint } from '../../sim/network';
 import { ruleOf } from '../../support/acls';
 import { ClusterWorld } from '../../support/cluster-world';
@@ -69,6 +69,7 @@ async function replicate(cluster: MovingCluster, text: string): Promise<void> {
 /** Sends the hello of an unknown node 7, which names port 7777 of broker 2's machine as its address. */
 async function sendHello(cluster: ClusterWorld, port: number, user: 'alice' | null): Promise<MemoryClient> {
   const client = await MemoryClient.connect(cluster.world, port, '10.0.0.1');
+  client.clientId = LINK_CLIENT_ID;
   if (user !== null) await logIn(cluster.world, client, { mechanism: 'PLAIN', user, password: 'a' });
   const identity = { nodeId: 7, incarnation: 'x', bootId: 'y' };
   client.sendBytes(

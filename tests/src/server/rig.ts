@@ -190,7 +190,6 @@ export async function startClosedServer(
     quotas,
     security,
     fetchMemory: new FetchMemory(host, fetchMemoryBytes(config)),
-    metadata: {},
     authorizer: null,
     shares: noShares(),
     clientEvents: unobservedClients,

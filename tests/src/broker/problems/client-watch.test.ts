@@ -1,4 +1,5 @@
 import { apiByKey } from '../../../../protocol';
+import { LINK_CLIENT_ID } from '../../../../src/cluster/hello';
 import { alice } from '../../../support/acls';
 import { ClusterWorld } from '../../../support/cluster-world';
 import { commitOffsets, startGroupBroker } from '../../../support/groups';
@@ -312,6 +313,7 @@ test('a failed login while a broker waits for its cluster is not an error of the
   void cluster.launch(1);
   await cluster.pass(500);
   const client = await MemoryClient.connect(cluster.world, 9092, cluster.node(1).machine.address);
+  client.clientId = LINK_CLIENT_ID;
   expect((await logIn(cluster.world, client, { ...alice, password: 'wrong' }))?.errorCode).toBe(58);
   await cluster.pass(2_000);
   expect(cluster.node(1).lines.filter((line) => line.startsWith('error'))).toEqual([]);
