@@ -180,19 +180,21 @@ test('with ZooKeeper, producer ids get a margin, and gaps and lost records are r
 });
 
 test.each([
-  ['-1', 0, 0],
-  ['3600000', 0, 2],
-  ['3600000', Date.now(), 0],
-  ['3600000', -1, 0],
+  ['-1', 0, false],
+  ['3600000', 0, false],
+  [null, 0, true],
+  [null, Date.now(), false],
+  [null, -1, false],
 ])(
-  'a dynamic retention of %s ms applies to the first segment in both directions: case %#',
-  async (retentionMs, timestamp, count) => {
+  'with a dynamic retention of %s ms, the first segment decides whether all records are kept: case %#',
+  async (retentionMs, timestamp, isKept) => {
+    const settings = retentionMs === null ? [] : [setting(4, '', 'log.retention.ms', retentionMs)];
     const files = {
-      ...kraftNode([...topicRecords('t'), setting(4, '', 'log.retention.ms', retentionMs)]),
+      ...kraftNode([...topicRecords('t'), ...settings]),
       ...partition('t', 0, { 0: logOf('0:a', {}, timestamp), 1: [batch([1])] }),
     };
     await exported(await imported(files));
-    expectWarnings(...Array(count).fill(/default retention of 1 hours/));
+    expectWarnings(...(isKept ? [/keeps all records for ever/, /export sets log.retention.ms=-1/] : []));
   },
 );
 
