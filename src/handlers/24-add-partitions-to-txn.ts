@@ -10,6 +10,7 @@ import type { AddPartitions, TopicPartition } from '../coordinator/transaction/t
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import type { RespondWhen } from '../replicated/machine';
 import { asIs, delayed, type Protect } from './delayed';
+import { withCoordinator } from './forwarded-joins';
 import type { BrokerServices, Handler } from './handler';
 import { fencedAs } from './transactions';
 
@@ -23,16 +24,19 @@ type Broker = Pick<BrokerServices, 'awaitedOffsets' | 'metadata' | 'transactions
  *
  * Behaviour: adds all partitions or none: if one does not exist, the others get OPERATION_NOT_ATTEMPTED.
  * Waits briefly for the markers of the previous transaction, then returns CONCURRENT_TRANSACTIONS.
+ * Up to v1, a broker that is not the coordinator forwards the request, as it does with old versions of Produce.
  * Versions: v2 PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before); v4 several transactions, and verification
  * only, both for requests between brokers (KIP-890).
  */
 export const addPartitionsToTxn: Handler<AddPartitionsToTxnRequest, Response> = {
   apiKey: 24,
-  handle: (request, { broker, header }) => ({
-    response: delayed((respond, protect) =>
+  handle(request, context) {
+    const { broker, header } = context;
+    const own = delayed<Response>((respond, protect) =>
       joinTransactions(request, header.apiVersion, broker, respond(asIs), 'committed', protect),
-    ),
-  }),
+    );
+    return { response: withCoordinator(request, context, own) };
+  },
   errorResponse(request, errorCode, { header }) {
     const transactions = transactionsOf(request, header.apiVersion);
     const results = transactions.map((one) => resultsOf(one, () => errorCode));

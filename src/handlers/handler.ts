@@ -1,6 +1,6 @@
 /** The interface of a handler, and the services it may use. */
 
-import type { Api, ErrorCode } from '../../protocol';
+import type { Api, ErrorCode, InputOf, ProduceRequest, ProduceResponse } from '../../protocol';
 import type { BrokerConfig } from '../config/broker-config';
 import type { MemoryBudget } from '../config/memory-limits';
 import type { GroupCoordinator } from '../coordinator/group/all/coordinator';
@@ -37,6 +37,7 @@ import type { DiskReport, LinkFaultReport, StopObstacle } from '../telemetry/rep
 import type { FitnessView } from '../telemetry/unfit-reasons';
 import type { AwaitedOffsets } from './awaited-offsets';
 import type { FetchSessions } from './fetch/fetch-sessions';
+import type { Forwarder } from './forwarder';
 import type { PendingResponse } from './pending-response';
 import type { RejectedBatches } from './rejected-batches';
 import type { RequestOrder } from './request-order';
@@ -61,6 +62,8 @@ export interface ConnectionInfo {
   activity?: ClientActivity | undefined;
   /** Set at the same time. `end` closes the connection after the responses to the requests that were read. */
   client?: Pick<ConnectionDetails, 'software'> & { end(): void };
+  /** See `OldProducers.note`. */
+  oldProducer?: OldProducer;
   /** See `turnAway`. */
   turnAwayAtMs?: number;
   /** See `afterElections`. */
@@ -89,6 +92,33 @@ export interface ClientEvents {
   onThrottled(api: Api, throttleTimeMs: number, context: RequestContext): void;
   /** The broker closes or rejects the connection, and logs why. Returns the code of the problem for that line. */
   onClosed(connection: ConnectionInfo, reason: string): string;
+}
+
+/** The state of a connection whose client may be a KafkaJS producer. */
+export interface OldProducer {
+  readonly forwarder: Forwarder;
+  /** Of its last request. */
+  clientId: string | null;
+  requestedMs: number;
+  /** This broker is stopping, and the next request must fail, so that the client refreshes its metadata. */
+  mustLeave: boolean;
+}
+
+export type ProduceHandler = Handler<ProduceRequest, InputOf<typeof ProduceResponse>>;
+
+/** See `old-producers.ts`. */
+export interface OldProducers {
+  /** Call it for each request of a version that KafkaJS uses. Returns null for a client that cannot be KafkaJS. */
+  note(context: RequestContext): OldProducer | null;
+  /** For a request whose version `isOldProduce`. `produce` finds the forwarder on the connection. */
+  handle(
+    request: ProduceRequest,
+    context: RequestContext,
+    produce: ProduceHandler,
+  ): Handled<InputOf<typeof ProduceResponse>>;
+  /** Makes the other brokers delay their responses, so that clients which await their sends stop sending. */
+  holdElsewhere(isOn: boolean): void;
+  close(): void;
 }
 
 export interface BrokerServices {
@@ -129,6 +159,8 @@ export interface BrokerServices {
   readonly fetchMemory: FetchMemory;
   readonly fetchSessions: FetchSessions;
   readonly rejectedBatches: RejectedBatches;
+  /** null for a single broker. */
+  readonly oldProducers: OldProducers | null;
   readonly awaitedOffsets: AwaitedOffsets;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;

@@ -51,8 +51,10 @@ export function findVisibleTopic(
 }
 
 /** A topic that was found before a wait; undefined if it has been deleted. */
-export const currentStateOf = ({ broker }: RequestContext, { id }: TopicImage): TopicImage | undefined =>
-  broker.metadata.image.topicsById.get(id);
+export const currentStateOf = (
+  { broker }: Pick<RequestContext, 'broker'>,
+  { id }: Pick<TopicImage, 'id'>,
+): TopicImage | undefined => broker.metadata.image.topicsById.get(id);
 
 /** A topic in which coordinators keep their state. Clients need no permission on it, and their request may create it. */
 export function coordinatorTopic(

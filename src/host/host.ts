@@ -114,6 +114,8 @@ export interface Stream {
   resumeReading(): void;
   /** Sends the buffered data, then closes. */
   end(): void;
+  /** Sends the end of the stream and keeps reading. Call it when all writes are complete; later ones are dropped. */
+  endWriting?(): void;
   /** Drops the connection at once. */
   destroy(): void;
 }

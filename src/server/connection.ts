@@ -286,6 +286,11 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
     this.begin();
   }
 
+  /** The client sees the connection close. Requests that it has sent by then still run, without responses. */
+  endWriting(): void {
+    this.#stream.endWriting?.();
+  }
+
   abort(reason: string): void {
     this.#gate.log.warn(reason);
     this.destroy();

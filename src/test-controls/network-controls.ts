@@ -106,6 +106,7 @@ class ControlledStream {
       pauseReading: () => real.pauseReading(),
       resumeReading: () => real.resumeReading(),
       end: () => real.end(),
+      endWriting: () => real.endWriting?.(),
       destroy: () => real.destroy(),
     };
   }

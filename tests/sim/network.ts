@@ -311,6 +311,10 @@ export class Endpoint implements Stream {
     this.#pump();
   }
 
+  endWriting(): void {
+    this.end();
+  }
+
   destroy(): void {
     if (this.#isClosed) return;
     this.#later(() => this.#close(null));

@@ -22,12 +22,12 @@ export interface JoinTransaction extends ProducerIdentity {
   readonly respondWhen: RespondWhen;
 }
 
-const COORDINATOR_CHANGES: readonly ErrorCode[] = [
+export const COORDINATOR_CHANGES: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.NETWORK_EXCEPTION,
-];
+]);
 
 /**
  * One error code per partition, in order. If the coordinator is being replaced, the next one is asked too: an error would
@@ -47,7 +47,7 @@ export function joinTransaction(
   const leaderId = (): number => brokers.leaderOf(state) ?? -1;
   const firstId = leaderId();
   askCoordinator(brokers, firstId, request, (errorCodes) => {
-    if (!errorCodes.some((errorCode) => COORDINATOR_CHANGES.includes(errorCode))) return done(errorCodes);
+    if (!errorCodes.some((errorCode) => COORDINATOR_CHANGES.has(errorCode))) return done(errorCodes);
     const again = (): void => askCoordinator(brokers, leaderId(), request, done);
     if (brokers.maybeAwaitElections?.([state], again) === true) return;
     if (leaderId() === firstId) done(errorCodes);

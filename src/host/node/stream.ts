@@ -96,6 +96,7 @@ export class NodeStream implements Stream {
   readonly #unwritten: Unwritten[] = [];
   /** `end` was called; the socket closes after the unwritten data. */
   #isEnding = false;
+  #hasEndedWriting = false;
   readonly #clusterServices: ClusterServices;
   /** The last write was large. */
   #isBulk = false;
@@ -197,6 +198,7 @@ export class NodeStream implements Stream {
     written: () => void,
     copySizeBytesMax = Number.POSITIVE_INFINITY,
   ): void {
+    if (this.#hasEndedWriting) return void setImmediate(written);
     let sizeBytes = 0;
     for (const buffer of buffers) sizeBytes += buffer.length;
     this.#clusterServices.onTransfer(sizeBytes);
@@ -301,6 +303,12 @@ export class NodeStream implements Stream {
   end(): void {
     this.#isEnding = true;
     if (this.#unwritten.length === 0) this.#socket.destroySoon();
+  }
+
+  endWriting(): void {
+    this.#hasEndedWriting = true;
+    this.#handle = null;
+    this.#socket.end();
   }
 
   destroy(): void {

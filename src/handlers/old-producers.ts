@@ -1,0 +1,196 @@
+/**
+ * Clients that may be KafkaJS, which can lose records whenever one of the Produce requests of a `send()` fails. In a
+ * cluster, planned work therefore fails none of their requests. See docs/internals/decisions/0039-old-producers.md.
+ */
+import { ErrorCode, type InputOf, type ProduceRequest, type ProduceResponse } from '../../protocol';
+import { json, peerCall, peerNotice } from '../cluster/peer-message';
+import type { Peers } from '../cluster/types';
+import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
+import type { Timer } from '../host/host';
+import type { Caller } from '../security/principal';
+import { asIs, delayed } from './delayed';
+import { Forwarder, type PartitionName } from './forwarder';
+import type {
+  BrokerServices,
+  ConnectionInfo,
+  Handled,
+  OldProducer,
+  OldProducers,
+  ProduceHandler,
+  RequestContext,
+} from './handler';
+import { SETTLED_MS } from './rejected-batches';
+import type { OpenTunnel, RequestTunnel } from './request-tunnel';
+import { currentStateOf } from './topics';
+import { handledLater, withPromise } from './with-promise';
+
+type Response = InputOf<typeof ProduceResponse>;
+
+/** The sender is stopping: delay the responses to old producers for this many milliseconds. 0 ends the delay. */
+const holdNotice = peerNotice({ name: 'old-producers.hold', since: '0.8.0', body: json<number>() });
+
+/** Whether an old producer with this client id has just written to the receiver. */
+const isWritingCall = peerCall({
+  name: 'old-producers.is-writing',
+  since: '0.8.0',
+  request: json<string | null>(),
+  response: json<boolean>(),
+});
+
+/** KafkaJS ends at v7. The versions before record batches are converted, and are not forwarded. */
+export const isOldProduce = (apiVersion: number): boolean => apiVersion <= 7 && apiVersion >= 3;
+
+const HOLD_MS_MAX = 1_000;
+/** Covers a whole hold. */
+const WRITING_MS = 2 * HOLD_MS_MAX;
+const CALL_TIMEOUT_MS = 200;
+
+export class ClusterOldProducers implements OldProducers {
+  readonly #services: () => BrokerServices;
+  readonly #peers: Peers;
+  readonly #tunnelTo: (nodeId: number, caller: Caller) => OpenTunnel;
+  readonly #tunnels = new Set<RequestTunnel>();
+  /** When a batch was first forwarded to the present leader, by the partition's object in the metadata image. */
+  readonly #forwarded = new WeakMap<object, { readonly leaderEpoch: number; readonly sinceMs: number }>();
+  /** By the node id of the stopping broker. */
+  readonly #holds = new Map<number, Timer>();
+  readonly #heldResponses: (() => void)[] = [];
+  #isClosed = false;
+
+  constructor(
+    services: () => BrokerServices,
+    peers: Peers,
+    tunnelTo: (nodeId: number, caller: Caller) => OpenTunnel,
+  ) {
+    this.#services = services;
+    this.#peers = peers;
+    this.#tunnelTo = tunnelTo;
+    holdNotice.handle(peers, (holdMs, { nodeId }) => this.#hold(nodeId, holdMs));
+    isWritingCall.handle(peers, (clientId, respond) => respond(this.#isWriting(clientId)));
+  }
+
+  note({ broker, connection, header }: RequestContext): OldProducer | null {
+    // KafkaJS does not name its software. A tunnel is left out so that no request is forwarded twice.
+    if (connection.client?.software || connection.listenerName === IN_PROCESS_LISTENER) return null;
+    connection.oldProducer ??= this.#newProducer(connection);
+    connection.oldProducer.clientId = header.clientId;
+    connection.oldProducer.requestedMs = broker.host.monotonic.nowMs();
+    return connection.oldProducer;
+  }
+
+  handle(request: ProduceRequest, context: RequestContext, produce: ProduceHandler): Handled<Response> {
+    const producer = this.note(context);
+    if (producer === null || request.acks === 0) return produce.handle(request, context);
+    if (producer.mustLeave) {
+      producer.mustLeave = false;
+      return this.#fail(request, context, produce);
+    }
+    const handled = produce.handle(request, context);
+    if (this.#holds.size === 0 || context.broker.fitness.reason === 'stopping') return handled;
+    const released = delayed<void>((respond) => this.#heldResponses.push(respond(() => {})));
+    return withResponse(handled, (response) => released.then(() => response));
+  }
+
+  holdElsewhere(isOn: boolean): void {
+    const send = holdNotice.prepare(this.#peers, isOn ? HOLD_MS_MAX : 0);
+    for (const { identity } of this.#peers.peers()) send(identity.nodeId);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const nodeId of this.#holds.keys()) this.#hold(nodeId, 0);
+    for (const tunnel of this.#tunnels) tunnel.close();
+  }
+
+  #newProducer(connection: ConnectionInfo): OldProducer {
+    const { host, nodeId } = this.#services();
+    const forwarder = new Forwarder({
+      clock: host.monotonic,
+      nodeId,
+      leaderOf: (partition) => this.#leaderOf(partition),
+      tunnelTo: (leaderId) =>
+        this.#tunnelTo(leaderId, {
+          principal: connection.session.principal,
+          clientAddress: connection.remoteAddress,
+        }),
+      tunnels: this.#tunnels,
+    });
+    return { forwarder, clientId: null, requestedMs: 0, mustLeave: false };
+  }
+
+  /** Some clients refresh their leaders only after an error, and would otherwise take the detour for good. */
+  #leaderOf({ index, topicId }: PartitionName): number | null {
+    const broker = this.#services();
+    const { fitness, host, metadata, nodeId } = broker;
+    const partition = currentStateOf({ broker }, { id: topicId })?.partitions[index];
+    if (partition === undefined || this.#isClosed || fitness.isOutdated) return null;
+    const { leaderEpoch, leaderId } = metadata.leadership(topicId, index);
+    if (leaderId < 0 || leaderId === nodeId) return leaderId;
+    const nowMs = host.monotonic.nowMs();
+    const known = this.#forwarded.get(partition);
+    if (known?.leaderEpoch === leaderEpoch) return nowMs - known.sinceMs < SETTLED_MS ? leaderId : null;
+    this.#forwarded.set(partition, { leaderEpoch, sinceMs: nowMs });
+    return leaderId;
+  }
+
+  /**
+   * If the client's `send()` also went to other brokers, its retry will skip them, so the records are stored before the error
+   * is sent. Otherwise the retry is complete, and storing them would duplicate them.
+   */
+  #fail(request: ProduceRequest, context: RequestContext, produce: ProduceHandler): Handled<Response> {
+    const errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    const error = produce.errorResponse(request, errorCode, context);
+    const fail = (isWritingElsewhere: boolean): Handled<Response> => {
+      if (isWritingElsewhere) return withResponse(produce.handle(request, context), () => error);
+      context.broker.rejectedBatches.rejectedAll(request, errorCode);
+      return { response: error };
+    };
+    return handledLater(this.#isWritingElsewhere(context.header.clientId).then(fail));
+  }
+
+  /** True unless every other broker denies it. */
+  async #isWritingElsewhere(clientId: string | null): Promise<boolean> {
+    const send = isWritingCall.prepare(this.#peers, clientId, CALL_TIMEOUT_MS);
+    const calls = [...this.#peers.peers()]
+      .filter(({ isHeard }) => isHeard)
+      .map(({ identity }) =>
+        delayed<boolean | null>((respond) => {
+          const done = respond(asIs<boolean | null>);
+          send(identity.nodeId, (_error, isWriting) => done(isWriting));
+        }),
+      );
+    return (await Promise.all(calls)).some((isWriting) => isWriting !== false);
+  }
+
+  #isWriting(clientId: string | null): boolean {
+    const { counters, host } = this.#services();
+    const sinceMs = host.monotonic.nowMs() - WRITING_MS;
+    for (const { info } of counters.connections) {
+      const producer = (info as ConnectionInfo).oldProducer;
+      if (producer?.clientId === clientId && producer.requestedMs > sinceMs) return true;
+    }
+    return false;
+  }
+
+  #hold(nodeId: number, holdMs: number): void {
+    this.#holds.get(nodeId)?.cancel();
+    this.#holds.delete(nodeId);
+    if (holdMs > 0 && !this.#isClosed) {
+      const release = (): void => this.#hold(nodeId, 0);
+      this.#holds.set(nodeId, this.#services().host.monotonic.after(Math.min(holdMs, HOLD_MS_MAX), release));
+    } else if (this.#holds.size === 0) for (const release of this.#heldResponses.splice(0)) release();
+  }
+}
+
+/** Replaces the response when it is ready. The connection's next request does not wait for the replacement. */
+function withResponse(
+  handled: Handled<Response>,
+  replace: (response: Response | null | 'close') => Response | Promise<Response | null | 'close'>,
+): Handled<Response> {
+  const response = Promise.resolve(withPromise(handled).response);
+  return {
+    ...handled,
+    response: response.then(replace),
+    ordered: handled.ordered ?? response.then(() => {}),
+  };
+}

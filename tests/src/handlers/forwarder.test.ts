@@ -1,0 +1,197 @@
+import {
+  AddPartitionsToTxnRequest,
+  AddPartitionsToTxnResponse,
+  ApiVersionsRequest,
+  CreateAclsRequest,
+  CreateAclsResponse,
+  errorName,
+  FindCoordinatorRequest,
+  FindCoordinatorResponse,
+  InitProducerIdRequest,
+  InitProducerIdResponse,
+} from '../../../protocol';
+import { SEARCH_MS_MAX } from '../../../src/handlers/forwarder';
+import { SETTLED_MS } from '../../../src/handlers/rejected-batches';
+import { ruleOf } from '../../support/acls';
+import type { ClusterWorldOptions } from '../../support/cluster-world';
+import { MovingCluster } from '../../support/moving-cluster';
+import { OldProducer } from '../../support/old-producer';
+import { setQuotas } from '../../support/quotas';
+
+const NOT_LEADER = 'NOT_LEADER_OR_FOLLOWER';
+
+/** Broker 1 leads `t-0`, and broker 4 has no replica. */
+async function start(options: ClusterWorldOptions = {}): Promise<MovingCluster> {
+  const cluster = await MovingCluster.with([[1, 2, 3]], { nodeIds: [1, 2, 3, 4], ...options });
+  await cluster.eventually(() => cluster.leaders[0] === 1);
+  await cluster.pass(100);
+  return cluster;
+}
+
+test('a follower and a broker without a replica forward the batches of v3 to v7', async () => {
+  const cluster = await start();
+  const results = [];
+  for (const [nodeId, version] of [
+    [2, 7],
+    [4, 3],
+    [2, 8],
+  ] as const)
+    results.push(await (await OldProducer.connect(cluster, nodeId, { version })).write(`v${version}`));
+  expect(results).toEqual([0, 1, NOT_LEADER]);
+  expect(await cluster.read()).toBe('v7 v3');
+});
+
+test('a client that has named its software gets the error', async () => {
+  const producer = await OldProducer.connect(await start(), 2);
+  producer.client.send(ApiVersionsRequest, 3, { clientSoftwareName: 'sarama', clientSoftwareVersion: '1' });
+  expect(await producer.write('a')).toBe(NOT_LEADER);
+});
+
+test('a batch with acks 0 is forwarded, and the connection stays open', async () => {
+  const cluster = await start();
+  const producer = await OldProducer.connect(cluster, 2);
+  producer.send('a', { acks: 0 });
+  await cluster.pass(200);
+  expect([await cluster.read(), producer.client.isClosed]).toEqual(['a', false]);
+});
+
+test("the leader's result reaches the client", async () => {
+  const producer = await OldProducer.connect(await start(), 2);
+  for (const [text, sequence] of [
+    ['a', 0],
+    ['a', 0],
+    ['b', 5],
+    ['c', 1],
+  ] as const)
+    producer.send(text, { producer: `7/0/${sequence}` });
+  expect(await producer.results()).toEqual([0, 0, 'OUT_OF_ORDER_SEQUENCE_NUMBER', 1]);
+});
+
+test.each([1, 2, 3, 4])(
+  'pipelined batches keep their order while the leader keeps moving, seed %i',
+  async (seed) => {
+    const cluster = await start({ seed });
+    const producer = await OldProducer.connect(cluster, 2);
+    const { random } = cluster.world;
+    const texts = Array.from({ length: 300 }, (_, at) => `r${at}`);
+    for (const [at, text] of texts.entries()) {
+      producer.send(text, seed % 2 === 0 ? {} : { producer: `7/0/${at}` });
+      const [leaderId] = cluster.leaders;
+      if (leaderId !== undefined && random.chance(0.1))
+        cluster.replicaOn(leaderId)!.transferLeadership(random.between(1, 3));
+      await cluster.pass(random.exponential(2));
+    }
+    expect(await producer.results()).toEqual(texts.map((_, at) => at));
+    expect(await cluster.read()).toBe(texts.join(' '));
+    expect(cluster.metadata.leadership(cluster.topic.id, 0).leaderEpoch).toBeGreaterThan(8);
+  },
+);
+
+test('a batch that a deposed leader has already stamped is forwarded as the client sent it', async () => {
+  const cluster = await start();
+  await cluster.set('topic', { 'message.timestamp.type': 'LogAppendTime' });
+  const producer = await OldProducer.connect(cluster, 1);
+  await producer.write('a');
+  cluster.cut(1, [2, 3]);
+  producer.send('b'.repeat(60_000), { producer: '7/0/0' });
+  await cluster.eventually(() => cluster.replicaOn(1)!.leaderId !== 1);
+  cluster.world.network.heal();
+  expect(await producer.results()).toEqual([1]);
+});
+
+test('without a leader, a request holds its memory, and gets the error after three seconds', async () => {
+  const cluster = await MovingCluster.with([[4]], { nodeIds: [1, 2, 3, 4] });
+  const producer = await OldProducer.connect(cluster, 2);
+  await producer.write('a');
+  cluster.crash(4);
+  const heldBytes = (): number => cluster.broker(2).services.counters.heldBytes()['queued.request.bytes']!;
+  producer.send('b'.repeat(100_000));
+  await cluster.pass(SEARCH_MS_MAX - 100);
+  expect(heldBytes()).toBeGreaterThan(100_000);
+  await cluster.pass(200);
+  expect([heldBytes(), producer.client.frames.length]).toEqual([0, 2]);
+  expect(await producer.results()).toEqual([NOT_LEADER]);
+});
+
+test('a client that never refreshes its metadata gets the error after ten minutes', async () => {
+  const cluster = await start();
+  const { monotonic } = cluster.broker(2).services.host;
+  const producer = await OldProducer.connect(cluster, 2);
+  await producer.write('a');
+  const startMs = monotonic.nowMs();
+  cluster.world.scheduler.advance(SETTLED_MS / 2);
+  expect(await producer.write('b')).toBe(1);
+  cluster.world.scheduler.advance(startMs + SETTLED_MS - monotonic.nowMs());
+  expect(await producer.write('c')).toBe(NOT_LEADER);
+});
+
+test("the leader authorizes the client's own identity", async () => {
+  const config = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  };
+  const cluster = await start({ config });
+  const creations = [{ ...ruleOf('allow ANONYMOUS write topic t'), host: '192.0.2.7' }];
+  await cluster.request(1, CreateAclsRequest, CreateAclsResponse, 3, { creations });
+  await cluster.pass(100);
+  const results = [];
+  for (const from of ['192.0.2.7', '192.0.2.8'])
+    results.push(await (await OldProducer.connect(cluster, 2, { from })).write('a'));
+  expect(results).toEqual([0, 'TOPIC_AUTHORIZATION_FAILED']);
+});
+
+test("the leader applies the client's quota to what all brokers forward", async () => {
+  const cluster = await start();
+  const request = cluster.request.bind(cluster, 1) as Parameters<typeof setQuotas>[0]['request'];
+  await setQuotas({ request }, [
+    { entity: { 'client-id': 'memory' }, values: { producer_byte_rate: 1_000 } },
+  ]);
+  await cluster.pass(100);
+  const { scheduler } = cluster.world;
+  // Each broker alone allows this much at once.
+  for (const nodeId of [2, 3]) await (await OldProducer.connect(cluster, nodeId)).write('a'.repeat(7_000));
+  const producer = await OldProducer.connect(cluster, 4);
+  const startMs = scheduler.nowMs;
+  await producer.write('b');
+  expect(await producer.write('c')).toBe(3);
+  expect(scheduler.nowMs - startMs).toBeGreaterThan(1_000);
+});
+
+test('a transaction works through any broker, and only in the partitions that it has added', async () => {
+  const cluster = await start({ config: { 'transaction.state.log.num.partitions': '1' } });
+  const key = { key: 'app', keyType: 1 };
+  const { nodeId } = await cluster.request(1, FindCoordinatorRequest, FindCoordinatorResponse, 3, key);
+  await cluster.pass(200);
+  const init = { transactionalId: 'app', transactionTimeoutMs: 60_000 };
+  const { producerEpoch, producerId } = await cluster.request(
+    nodeId,
+    InitProducerIdRequest,
+    InitProducerIdResponse,
+    1,
+    init,
+  );
+  const add = async (version: number): Promise<string> => {
+    const response = await cluster.request(
+      (nodeId % 4) + 1,
+      AddPartitionsToTxnRequest,
+      AddPartitionsToTxnResponse,
+      version,
+      {
+        v3AndBelowTransactionalId: 'app',
+        v3AndBelowProducerId: producerId,
+        v3AndBelowProducerEpoch: producerEpoch,
+        v3AndBelowTopics: [{ name: 't', partitions: [0] }],
+      },
+    );
+    return errorName(response.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!.partitionErrorCode);
+  };
+  const producer = await OldProducer.connect(cluster, 2);
+  const writing = {
+    transactionalId: 'app',
+    isTransactional: true,
+    producer: `${producerId}/${producerEpoch}/0`,
+  };
+  expect(await producer.write('a', writing)).toBe('INVALID_TXN_STATE');
+  expect([await add(2), await add(1)]).toEqual(['NOT_COORDINATOR', 'NONE']);
+  expect(await producer.write('a', writing)).toBe(0);
+});

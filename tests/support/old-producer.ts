@@ -1,0 +1,57 @@
+/** A connection to a `MovingCluster` that writes with the last version of Produce that KafkaJS knows. */
+import { errorName, ProduceRequest, ProduceResponse } from '../../protocol';
+import { type TestBatch, textBatch } from './fixtures';
+import { decodeReply, MemoryClient } from './memory-client';
+import type { MovingCluster } from './moving-cluster';
+
+interface Writing extends TestBatch {
+  readonly index?: number;
+  readonly acks?: number;
+  readonly transactionalId?: string;
+}
+
+export class OldProducer {
+  readonly #awaited: number[] = [];
+
+  private constructor(
+    readonly cluster: MovingCluster,
+    readonly client: MemoryClient,
+    readonly version: number,
+  ) {}
+
+  static async connect(
+    cluster: MovingCluster,
+    nodeId: number,
+    { from = '192.0.2.1', version = 7 } = {},
+  ): Promise<OldProducer> {
+    return new OldProducer(
+      cluster,
+      await MemoryClient.connect(cluster.world, 9092, `10.0.0.${nodeId}`, from),
+      version,
+    );
+  }
+
+  /** Does not wait for the response. */
+  send(text: string, { acks = -1, index = 0, transactionalId, ...batch }: Writing = {}): void {
+    const topicData = [{ name: 't', partitionData: [{ index, records: textBatch(text, batch) }] }];
+    if (acks !== 0) this.#awaited.push(this.client.sent);
+    const body = { transactionalId: transactionalId ?? null, acks, timeoutMs: 30_000, topicData };
+    this.client.send(ProduceRequest, this.version, body);
+  }
+
+  /** The base offset or the error of each request since the last call. */
+  async results(): Promise<(number | string)[]> {
+    const positions = this.#awaited.splice(0);
+    await this.cluster.untilTrue(() => this.client.frames.length > positions.at(-1)!);
+    return positions.map((at) => {
+      const { responses } = decodeReply(ProduceResponse, this.version, this.client.frames[at]!);
+      const { baseOffset, errorCode } = responses[0]!.partitionResponses[0]!;
+      return errorCode === 0 ? baseOffset : errorName(errorCode);
+    });
+  }
+
+  async write(text: string, writing?: Writing): Promise<number | string> {
+    this.send(text, writing);
+    return (await this.results()).at(-1)!;
+  }
+}
