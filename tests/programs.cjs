@@ -187,6 +187,11 @@ const COMMANDS = {
       build: true,
       about: 'kills brokers under a group of real clients',
     },
+    kafkajs: {
+      file: 'tests/chaos/kafkajs.ts',
+      build: true,
+      about: 'KafkaJS producers of many kinds through restarts, reassignments, rebalances and kills',
+    },
     recovery: {
       file: 'tests/chaos/recovery.ts',
       build: true,

@@ -1,0 +1,85 @@
+/** What operators do to a cluster. Each action resolves when its leaderships have moved. */
+import { alterConfigs, ResourceType } from '../../../src/client/admin/configs';
+import { alterReassignments, electLeaders, listReassignments } from '../../../src/client/admin/replicas';
+import { createTopics } from '../../../src/client/admin/topics';
+import type { Cluster } from '../../../src/client/cluster';
+import { DRAINED_BROKERS } from '../../../src/config/own-keys';
+import { waitUntil } from '../../support/wait';
+import { persist } from '../clients';
+import { NARROW_TOPIC, WIDE_TOPIC } from './producers';
+import { NODE_IDS } from './subjects';
+
+export const PARTITION_COUNTS = new Map([
+  [WIDE_TOPIC, 6],
+  [NARROW_TOPIC, 1],
+]);
+const WAIT = { timeoutMs: 120_000, intervalMs: 100 };
+
+/** With each step, every partition's leader loses its replica, and a follower succeeds it. */
+const replicasOf = (partition: number, step: number): number[] =>
+  [0, 1, 2].map((at) => NODE_IDS[(partition + step + at) % NODE_IDS.length]!);
+
+const indexesBelow = (count: number): number[] => Array.from({ length: count }, (_, at) => at);
+
+async function partitionsOf(cluster: Cluster) {
+  cluster.forget();
+  const topics = await persist(() =>
+    Promise.all([...PARTITION_COUNTS.keys()].map((name) => cluster.topic(name))),
+  );
+  return topics.flatMap(({ partitions }) => partitions);
+}
+
+export async function createProducersTopics(cluster: Cluster): Promise<void> {
+  const topics = [...PARTITION_COUNTS].map(([name, count]) => ({
+    name,
+    partitions: -1,
+    replicationFactor: -1,
+    configs: [],
+    assignments: indexesBelow(count).map((partition) => replicasOf(partition, 0)),
+  }));
+  const isCreated = async (): Promise<boolean> =>
+    (await persist(() => createTopics(cluster, topics))).every(
+      ({ error }) => error === null || error.code === 'TOPIC_ALREADY_EXISTS',
+    );
+  await waitUntil('the topics', isCreated, WAIT);
+  await restoreLeaders(cluster);
+}
+
+/** Also waits until no replica moves, and all are in sync. */
+export async function restoreLeaders(cluster: Cluster): Promise<void> {
+  const isRestored = async (): Promise<boolean> => {
+    if ((await persist(() => listReassignments(cluster))).length > 0) return false;
+    const partitions = await partitionsOf(cluster);
+    if (partitions.some(({ inSyncReplicas, replicas }) => inSyncReplicas.length < replicas.length))
+      return false;
+    if (partitions.every(({ leaderId, replicas }) => leaderId === replicas[0])) return true;
+    await persist(() => electLeaders(cluster, 'PREFERRED', null));
+    return false;
+  };
+  await waitUntil('the preferred leaders', isRestored, WAIT);
+}
+
+export async function reassign(cluster: Cluster, step: number): Promise<void> {
+  const targets = [...PARTITION_COUNTS].flatMap(([topic, count]) =>
+    indexesBelow(count).map((partition) => ({ topic, partition, replicas: replicasOf(partition, step) })),
+  );
+  for (const { error } of await persist(() => alterReassignments(cluster, targets)))
+    if (error !== null) throw error;
+  await restoreLeaders(cluster);
+}
+
+/** Has the balancer move all replicas off a broker. */
+export async function rebalance(cluster: Cluster, nodeId: number): Promise<void> {
+  const drain = (value: string): Promise<void> =>
+    persist(() =>
+      alterConfigs(cluster, { type: ResourceType.broker, name: '' }, [
+        { operation: 'set', key: DRAINED_BROKERS, value },
+      ]),
+    );
+  await drain(String(nodeId));
+  const isEmpty = async (): Promise<boolean> =>
+    (await partitionsOf(cluster)).every(({ replicas }) => !replicas.includes(nodeId));
+  await waitUntil(`broker ${nodeId} to be drained`, isEmpty, WAIT);
+  await drain('');
+  await restoreLeaders(cluster);
+}
