@@ -1,4 +1,5 @@
 /** A partition's state for one producer, and the rules for that producer's next batch (KIP-98, KIP-890). */
+import { REGISTRY_PRODUCER_ID } from '../../base/registry-producer';
 import {
   AppendErrorCode,
   baseOffsetOf,
@@ -170,6 +171,7 @@ function checkSequence(entry: ProducerEntry, info: BatchInfo, comparisons: Compa
   const last = entry.batches.at(-1)?.lastSequence ?? -1;
   if (follows(baseSequence, last)) return APPEND;
   const rejection = outOfOrder(info, `the last one was ${last}`);
+  if (info.producerId === REGISTRY_PRODUCER_ID) return rejection;
   const reused = entry.batches.filter((batch) => batch.baseSequence === baseSequence);
   const original = reused.findLast(({ firstOffset }) => comparisons.get(firstOffset) !== false);
   if (original !== undefined) return { ...rejection, original };
@@ -207,7 +209,8 @@ export function checkInfo(
       const original = entry.batches[at]!;
       if (original.baseSequence !== info.baseSequence || original.lastSequence !== info.lastSequence)
         continue;
-      if (comparisons.get(original.firstOffset) !== false) return { kind: 'duplicate', original };
+      if (info.producerId === REGISTRY_PRODUCER_ID || comparisons.get(original.firstOffset) !== false)
+        return { kind: 'duplicate', original };
     }
   }
   if (info.producerEpoch < entry.producerEpoch) {

@@ -20,6 +20,7 @@ import {
   producerIdOf,
   recordsOf,
 } from '../../../../protocol/batch';
+import { REGISTRY_PRODUCER_ID } from '../../../base/registry-producer';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets';
 import { gatherReports } from '../../../client/admin/reports';
 import type { Cluster, Topic } from '../../../client/cluster';
@@ -32,8 +33,6 @@ import { DEFAULT_CONTEXT } from '../../registry/state/names';
 import { RegistryState } from '../../registry/state/state';
 import type { SchemasRecord } from '../../registry/state/types';
 
-/** Far above the ids that brokers assign, which count from 0. */
-const PRODUCER_ID = 2 ** 52 + 8081;
 const EPOCH_MAX = 2 ** 15 - 2;
 /** On the first record of a batch: a random value by which its writer recognizes it. */
 const WRITE_HEADER = 'pyralog.write';
@@ -167,7 +166,7 @@ export class SchemasLog {
         timestamp,
         headers: index === 0 ? [{ key: WRITE_HEADER, value: writeId }] : [],
       })),
-      producerId: PRODUCER_ID,
+      producerId: REGISTRY_PRODUCER_ID,
       producerEpoch: turn.epoch,
       baseSequence: turn.sequence,
     });
@@ -277,7 +276,7 @@ export class SchemasLog {
     }
     replica.nextOffset = nextOffsetOf(batches, at);
     replica.lastCrc = crcOf(batches, at);
-    if (producerIdOf(batches, at) === PRODUCER_ID)
+    if (producerIdOf(batches, at) === REGISTRY_PRODUCER_ID)
       replica.turn = {
         epoch: producerEpochOf(batches, at),
         sequence: (lastSequenceOf(batches, at) + 1) % 2 ** 31,
