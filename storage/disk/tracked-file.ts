@@ -1,19 +1,16 @@
-import type { BlockingLimit } from './blocking';
 import type { DiskFile, Done } from './disk';
 
 /** A file that knows whether it has buffered writes that no sync covers. */
 export class TrackedFile implements DiskFile {
   unsyncedSizeBytes = 0;
   readonly path: string;
+  readonly read: DiskFile['read'];
   readonly #file: DiskFile;
 
   constructor(file: DiskFile) {
     this.path = file.path;
+    this.read = file.read.bind(file);
     this.#file = file;
-  }
-
-  read(position: number, into: Uint8Array, done: Done<number>, blocking?: BlockingLimit): void {
-    this.#file.read(position, into, done, blocking);
   }
 
   write(position: number, buffers: readonly Uint8Array[], done: Done): void {
