@@ -7,6 +7,7 @@ import { DIRECTORY_MODE } from '../base/file-modes';
 import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import { listElements } from '../config/keys';
 import { closeToOthers } from '../data-dir/file-access';
+import { syncDirectory } from '../data-dir/files';
 import { storeDirectory } from '../data-dir/location';
 import { readIdFloors, readRewindMark, saveIdFloors } from '../data-dir/rewind';
 import type { Host } from '../host/host';
@@ -41,7 +42,7 @@ export async function startInDirectory(
 ): Promise<DirectoryBroker> {
   const { directory: _directory, initialFloors, onFailover, ...rest } = options;
   const directory = storeDirectory(resolve(options.directory));
-  makeDirectory(directory);
+  await makeDirectory(directory);
   const lock = await lockDirectory(directory).catch((error: unknown) => {
     throw unlockable(directory, error);
   });
@@ -134,9 +135,9 @@ const hasPartitionsOfKafka = (directory: string): boolean =>
     (entry) => entry.isDirectory() && /-\d+$/.test(entry.name),
   );
 
-function makeDirectory(directory: string): void {
+async function makeDirectory(directory: string): Promise<void> {
   try {
-    makeWithParents(directory, DIRECTORY_MODE);
+    await makeWithParents(directory, DIRECTORY_MODE);
   } catch (error) {
     const reason = (error as Error).message;
     throw new DataDirectoryError(`Cannot create data directory ${directory}: ${reason}`, { cause: error });
@@ -144,10 +145,10 @@ function makeDirectory(directory: string): void {
 }
 
 /** Node's `recursive` option never returns where the system rejects every new directory, as in `/proc`. */
-function makeWithParents(directory: string, mode?: number): void {
+async function makeWithParents(directory: string, mode?: number): Promise<void> {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true) return;
   const parent = dirname(directory);
-  if (parent !== directory) makeWithParents(parent);
+  if (parent !== directory) await makeWithParents(parent);
   try {
     mkdirSync(directory, mode);
   } catch (error) {
@@ -155,4 +156,8 @@ function makeWithParents(directory: string, mode?: number): void {
     const isThere = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true;
     if (!isThere) throw error;
   }
+  // Syncs inside a directory do not make its own name durable. A parent that cannot be read cannot be synced either.
+  await syncDirectory(parent).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EACCES') throw error;
+  });
 }

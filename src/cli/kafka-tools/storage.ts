@@ -144,7 +144,9 @@ async function format(settings: Settings, options: ParsedOptions, terminal: Term
       ...(users === '' ? [] : [`${USERS}=${users.replaceAll('\\', '\\\\')}`]),
     ];
     mkdirSync(directory, { recursive: true });
-    writeFileSync(join(directory, META), `${lines.join('\n')}\n`, users === '' ? {} : { mode: FILE_MODE });
+    // After a power cut, an empty file would count as formatted.
+    const access = users === '' ? {} : { mode: FILE_MODE };
+    writeFileSync(join(directory, META), `${lines.join('\n')}\n`, { ...access, flush: true });
     const kind = directory === metadataDirectoryOf(settings) ? metadataKind : 'data';
     await terminal.print(
       `Formatting ${kind} directory ${directory} with metadata.version ${LATEST_VERSION}.\n`,
