@@ -89,11 +89,12 @@ interface Packed {
 async function startFrom(
   path: string,
   config: Readonly<Record<string, string>> = {},
+  // Soon after, so that the open transaction has not timed out.
+  laterMs = 60_000,
 ): Promise<SimulatedBroker> {
   const { files, madeAtMs } = JSON.parse(gunzipSync(readFileSync(`${path}.json.gz`)).toString()) as Packed;
   const world = createWorld(1);
-  // Soon after, so that the open transaction has not timed out.
-  const machine = new SimulatedMachine(world, { startUnixMs: madeAtMs + 60_000 });
+  const machine = new SimulatedMachine(world, { startUnixMs: madeAtMs + laterMs });
   const lifetime = new Lifetime();
   const disk = new MemoryDisk((run) => void world.scheduler.after(0, lifetime, run));
   for (const [name, content] of Object.entries(files)) disk.put(name, Buffer.from(content, 'base64'));
@@ -343,3 +344,15 @@ describe.each(earlierReleases())('commit $commit', ({ goldenDirectory, metadataL
     expectAsRecorded(path, version === '0.1.0' ? contents : contents + (await describeMirrors(broker)));
   });
 });
+
+test.each([
+  [0, null],
+  [30, '-1'],
+])(
+  'after %d days, a directory without a stored retention gets log.retention.ms=%s',
+  async (days, expected) => {
+    const path = join(__dirname, 'testdata', 'release-0.7.0', 'closed');
+    const { broker } = await startFrom(path, SECURED, 60_000 + days * 86_400_000);
+    expect(broker.services.config.value('log.retention.ms')).toBe(expected);
+  },
+);
