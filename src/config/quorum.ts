@@ -53,8 +53,6 @@ export interface ClusterConfig {
   readonly peerListener: ListenerConfig | null;
   /** The other controller listeners, at which this node only accepts connections. */
   readonly extraPeerListeners: readonly ListenerConfig[];
-  /** The first of them, if it takes the place of a `peerListener` that cannot be opened. Both have the same protocol. */
-  readonly fallbackPeerListener?: ListenerConfig | undefined;
   /** The entries of advertised.listeners for controller listeners that another machine could use. */
   readonly advertisedPeers: readonly ListenerConfig[];
   /**
@@ -84,7 +82,7 @@ export function requiredListenersOf(config: {
   readonly cluster: ClusterConfig | null;
   readonly listeners: readonly ListenerConfig[];
 }): readonly ListenerConfig[] {
-  const ofPeers = config.cluster?.fallbackPeerListener ?? config.cluster?.peerListener;
+  const ofPeers = config.cluster?.peerListener;
   return ofPeers ? [...config.listeners, ofPeers] : config.listeners;
 }
 
@@ -206,16 +204,12 @@ export function parseCluster(
   const isVoter = roles.length > 0 ? isController : self !== undefined || voters.length === 0;
   const shared = listeners.find(({ port }) => port === self?.port);
   const ofBrokers = listeners.find(({ name }) => name === interBrokerName) ?? listeners[0];
-  // Nodes learn each other's host from the source address of a connection, which for 127.0.0.2 is 127.0.0.1.
-  const isLocal =
-    ['127.0.0.1', '::1', 'localhost'].some((local) => voters.every(({ host }) => host === local)) &&
-    [...listeners, ...(parsed.advertised ?? [])].every(({ host }) => isLoopback(host));
   // If no listener has the voter's port, it is opened for brokers with the security settings of their
   // listener.
   const implied =
     self === undefined || shared !== undefined || ofBrokers === undefined
       ? null
-      : { ...ofBrokers, host: isLocal ? self.host : '', port: self.port };
+      : { ...ofBrokers, host: '', port: self.port };
   const ofClients = implied ?? shared ?? ofBrokers ?? { name: '', securityProtocol: 'PLAINTEXT' };
   const links = controllers[0] ?? ofClients;
   const interBroker =
@@ -228,11 +222,9 @@ export function parseCluster(
             value('inter.broker.listener.name') !== null ||
             value('security.inter.broker.protocol')?.trim().toUpperCase() === ofBrokers.name,
         };
-  const { fallback, main } = chooseControllerListeners(
-    parsed,
-    self === undefined ? bootstrapServers : [self],
-    !isVoter && prefersInterBroker(interBroker),
-  );
+  // As in Kafka, the first name in controller.listener.names counts.
+  const main =
+    controllerListeners.find(({ name }) => name === controllers[0]?.name) ?? controllerListeners[0];
   const peerListener = main ?? implied;
   const own = main ?? ofClients;
   const isDiallable = links.securityProtocol === own.securityProtocol;
@@ -258,7 +250,6 @@ export function parseCluster(
       mustReachItself: hasOneServer && !isListenerAt(bootstrapServers[0]!, parsed),
       peerListener,
       extraPeerListeners: controllerListeners.filter((listener) => listener !== peerListener),
-      fallbackPeerListener: fallback,
       // Kafka's sample files advertise localhost, which a static quorum never uses.
       advertisedPeers: parsed.advertisedControllers.filter(
         ({ host }) => host !== '' && !ownHosts.includes(host),
@@ -284,25 +275,6 @@ function isListenerAt({ host, port }: BrokerAddress, parsed: Omit<ParsedListener
         (one) => one.host === host && one.port === port,
       ))
   );
-}
-
-/**
- * As in Kafka, the main listener is the first in controller.listener.names. Releases before 0.5.0 opened only the first
- * in `listeners`, so a file that they accepted needs only that one. It keeps its role if the quorum is dialled there.
- *
- * @param allowsOtherProtocol  Whether this node can do without a listener that has the protocol of its links.
- */
-function chooseControllerListeners(
-  { controllerListeners, controllers }: Pick<ParsedListeners, 'controllerListeners' | 'controllers'>,
-  dialled: readonly BrokerAddress[],
-  allowsOtherProtocol: boolean,
-): { readonly main: ListenerConfig | undefined; readonly fallback?: ListenerConfig } {
-  const [first] = controllerListeners;
-  const named = controllerListeners.find(({ name }) => name === controllers[0]?.name);
-  if (first === undefined || named === undefined || named === first) return { main: first };
-  if (first.securityProtocol !== named.securityProtocol) return { main: allowsOtherProtocol ? first : named };
-  const isDialled = ({ port }: ListenerConfig): boolean => dialled.some((address) => address.port === port);
-  return isDialled(first) && !isDialled(named) ? { main: first } : { main: named, fallback: first };
 }
 
 /** Returns the ids of the first voters, and the addresses of all but this node; null for an invalid value. */

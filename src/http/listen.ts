@@ -3,6 +3,7 @@ import { promises } from 'node:dns';
 import type { Server } from 'node:http';
 import { addressText } from '../../protocol';
 import { isBug } from '../base/is-bug';
+import { LOCALHOST_ADDRESSES } from '../base/loopback';
 import { checkNotShadowed } from '../host/node/shadowed-port';
 
 interface Address {
@@ -65,6 +66,7 @@ export async function listenAtAll(
 }
 
 async function addressesOf(host: string): Promise<readonly string[]> {
+  if (host === 'localhost') return LOCALHOST_ADDRESSES;
   // Saves loading the resolver.
   if (/^\d+(?:\.\d+){3}$/.test(host)) return [host];
   const found = await promises.lookup(host, { all: true });

@@ -161,7 +161,7 @@ class RunningServer implements Server {
         if (isOptional) this.#checkUnreserved(listener);
         bound.push(await this.#bind(listener, !listeners.includes(listener)));
       } catch (error) {
-        // Releases before 0.5.0 ignored these listeners, and their files must still start.
+        // The cluster does not depend on it yet, so a mistake in it must not end a rolling restart.
         if (isOptional) {
           this.#context.logger.error(
             `Controller listener ${listener.name} stays closed: ${(error as Error).message}`,

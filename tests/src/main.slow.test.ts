@@ -148,7 +148,7 @@ test('a formatted directory belongs to its cluster from the first start on, with
   expect(await broker.exit).toBe(0);
 });
 
-test('--host limits the listener and the admin port to one address, and leaves other listeners alone', async () => {
+test('--host limits the listener and the admin port to one address', async () => {
   const file = join(work, 'hosts.properties');
   writeFileSync(
     file,
@@ -180,7 +180,7 @@ describe('--processes', () => {
 
   test('brokers share the partitions, one that dies comes back, and one signal stops all', async () => {
     const port = await firstOfSixPorts();
-    const first = start('processes', port, '--admin-port', String(port + 3));
+    const first = start('processes', port, '--host', '0.0.0.0', '--admin-port', String(port + 3));
     await allServe(first, port);
     const address = `127.0.0.1:${port}`;
     const partitions = await withAdmin(address, async (admin) => {

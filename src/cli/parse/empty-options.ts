@@ -22,6 +22,5 @@ export function withoutEmptyOptions(
 
 /** What an empty value means for the options that scripts may leave empty on purpose. */
 export const emptyMeanings: ReadonlyMap<string, string> = new Map([
-  ['host', 'so clients can connect on all interfaces'],
   ['command-config', 'so no security settings are read from a file'],
 ]);

@@ -57,8 +57,8 @@ export const startOptions = {
   },
   host: {
     type: 'string',
-    describe: 'Address to listen on, for clients and the admin port',
-    defaultDescription: 'all interfaces',
+    describe: 'Address to listen on, for all ports; 0.0.0.0 accepts other machines',
+    defaultDescription: 'localhost; all interfaces with a properties file, --env, listeners or voters',
   },
   port: {
     type: 'number',

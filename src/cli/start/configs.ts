@@ -23,6 +23,7 @@ import type { Logger } from '../../telemetry/logger';
 import { decodeText } from '../../text/encoding';
 import { nearest } from '../../text/suggest';
 import { type StartArguments, UsageError } from './arguments';
+import { defaultsToLoopback } from './default-host';
 import { loadLeniently } from './lenient';
 
 export interface StartConfig {
@@ -57,7 +58,7 @@ export function readConfigs(
   if (args.memory) checkMemory(args);
   if (args.processes !== undefined) checkProcesses(args);
   const file = environment?.settings ?? (args.config === undefined ? null : readFile(args.config, logger));
-  const options = withDemoRegistry(withFreeAdminPort(args, file), file);
+  const options = withDemoRegistry(withFreeAdminPort(withDefaultHost(args), file), file);
   const { memory, processes } = options;
   const nodes = processes ?? options.nodes;
   const option = processes === undefined ? '--nodes' : '--processes';
@@ -104,6 +105,13 @@ function nodePortsOf({ nodePorts, nodes }: StartArguments): readonly number[] {
   if (ports.length !== nodes || !ports.every((port) => /^\d+$/.test(port)))
     throw new UsageError(`--node-ports ${nodePorts}: expected one port for each of ${nodes} nodes`);
   return ports.map((port) => checkedPort('--node-ports', Number(port)));
+}
+
+function withDefaultHost(args: StartArguments): StartArguments {
+  if (!defaultsToLoopback(args)) return args;
+  // Each client is told the address that has worked for it, since `localhost` may not.
+  const advertised = 'advertised.listeners=PLAINTEXT://:0';
+  return { ...args, host: 'localhost', override: [advertised, ...args.override] };
 }
 
 /** `--demo` opens the registry on its usual port, or on a free one with `--port 0`. */
@@ -245,8 +253,7 @@ function readConfig(
       'listeners',
       listeners.replace(changed, () => atHost),
     );
-    // An unset shell variable must not open the admin port of a secured broker.
-    if (options.host !== '' && setting('admin.host') === undefined) overrides.set('admin.host', options.host);
+    if (setting('admin.host') === undefined) overrides.set('admin.host', options.host);
   }
   if (options.adminPort !== undefined) {
     overrides.set('admin.port', String(checkedPort('--admin-port', options.adminPort, -1)));
@@ -275,6 +282,7 @@ function readConfig(
   const loaded = load({
     file,
     overrides,
+    host: options.host,
     sources,
     memory,
     descriptorCount,

@@ -21,9 +21,14 @@ export const serviceOptions = {
     describe: 'Bootstrap servers: host:port, separated by commas',
     defaultDescription: 'from the properties file, or localhost:9092',
   },
+  host: {
+    type: 'string',
+    describe: 'Address to listen on; 0.0.0.0 accepts other machines',
+    defaultDescription: 'localhost; all interfaces with a properties file or --env',
+  },
   port: {
     type: 'number',
-    describe: 'HTTP port on all interfaces; 0 picks a free one',
+    describe: 'HTTP port; 0 picks a free one',
     defaultDescription: 'from the properties file; 8081 for the registry, 8082 for the proxy',
   },
   override: startOptions.override,

@@ -9,6 +9,7 @@ import {
   variablePrefixOf,
 } from '../../config/environment/services';
 import { javaProperty } from '../../config/java-options';
+import { namedHost } from '../../config/listeners';
 import { readProperties } from '../../config/properties';
 import { fillVariables } from '../../config/variables';
 import type { SettingsInput } from '../../services/standalone/common/settings';
@@ -16,6 +17,7 @@ import type { Logger } from '../../telemetry/logger';
 import { decodeText } from '../../text/encoding';
 import { version } from '../../version';
 import { UsageError } from './arguments';
+import { defaultsToLoopback, LOOPBACK_NOTICE } from './default-host';
 import type { ServiceArguments } from './service-arguments';
 
 const TITLES = { registry: 'the schema registry', 'rest-proxy': 'the HTTP API' } as const;
@@ -48,15 +50,18 @@ export async function startService(
   env: NodeJS.ProcessEnv,
   logger: Logger,
 ): Promise<{ stop(): Promise<void> }> {
-  const input = settingsOf(name, args, variablesOf(env), logger);
+  const isLocal = defaultsToLoopback(args);
+  const host = isLocal ? 'localhost' : args.host;
+  const input = { ...settingsOf(name, args, variablesOf(env), logger), host };
   const { createService, openHealthPort } = await import('../../services/standalone/standalone');
   const service = await createService(name, input, logger);
   let isReady = false;
   const healthPort = args.env === undefined ? -1 : Number(env.KAFKA_ADMIN_PORT || DEFAULT_ADMIN_PORT);
   if (healthPort >= 0) {
     // On the host's network a broker may have the port.
-    await openHealthPort(healthPort, () => isReady).catch((error: Error) =>
-      logger.info(`${error.message}; the image's health check needs another KAFKA_ADMIN_PORT`),
+    await openHealthPort({ host: namedHost(host ?? ''), port: healthPort }, () => isReady).catch(
+      (error: Error) =>
+        logger.info(`${error.message}; the image's health check needs another KAFKA_ADMIN_PORT`),
     );
   }
   await service.start();
@@ -65,6 +70,7 @@ export async function startService(
     { urls: service.urls },
     `Pyralog ${version} serves ${TITLES[name]} on ${service.urls.join(', ')}`,
   );
+  if (isLocal) logger.info(LOOPBACK_NOTICE);
   // Scripts and test containers wait for this line of Confluent's servers.
   logger.info('Confluent-compatible startup message: Server started, listening for requests...');
   return service;

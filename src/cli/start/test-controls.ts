@@ -56,7 +56,7 @@ export function isOpenToAll(scope: string, config: BrokerConfig, logger: Logger)
     );
   logger.warn(
     /^(?:localhost|127\.|::1$)/.test(adminHostOf(config))
-      ? 'The admin port listens on localhost only, so other machines cannot use the test controls; see admin.token and admin.host'
+      ? 'The admin port listens on localhost only, so other machines cannot use the test controls; see --host, admin.host and admin.token'
       : 'Anyone who reaches the admin port can delete all data with the test controls; set admin.token to prevent that',
   );
   return true;

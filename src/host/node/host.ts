@@ -8,6 +8,7 @@ import { lookup } from 'node:dns';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { nodeCodecs, trafficGarbageLimiter } from '../../../protocol/batch';
 import type { Disk } from '../../../storage';
+import { LOCALHOST_ADDRESSES } from '../../base/loopback';
 import type { Host, Listener, MonotonicClock, Network, Random, Timer, TlsSettings } from '../host';
 import { cgroupCpuQuota } from './cgroup';
 import { realProcess } from './globals';
@@ -140,8 +141,8 @@ function nodeNetwork(onAccepted: () => void): Network {
       };
       const bound = (error: Error | null, servers: readonly OpenedServer[]): void =>
         error === null ? done(null, listenerOf(servers)) : done(error, null);
-      if (host === '') {
-        bindAll([undefined], port, open, bound);
+      if (host === '' || host === 'localhost') {
+        bindAll(host === '' ? [undefined] : LOCALHOST_ADDRESSES, port, open, bound);
         return;
       }
       lookup(host, { all: true }, (error, found) => {

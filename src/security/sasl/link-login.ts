@@ -212,7 +212,7 @@ export function withOwnUsers<T extends MechanismOptions>(
   const isForLinks =
     peerListener === null
       ? isInterBroker || name === cluster?.links.name
-      : [peerListener, cluster?.fallbackPeerListener].some((one) => name === one?.name && port === one.port);
+      : name === peerListener.name && port === peerListener.port;
   const logins = [isForLinks ? links : null, byListener.get(name)?.login];
   const own = new Map<string, ScramCredential>();
   for (const login of logins.flatMap((source) => source?.current() ?? [])) {

@@ -28,7 +28,7 @@ export class TlsListeners {
   /** By `keyOf`: the listeners that accept connections with and without TLS. */
   readonly #optional: ReadonlySet<string>;
   /** null: this broker connects to the others without TLS, or there are none. */
-  #links: WatchedTls | null;
+  readonly #links: WatchedTls | null;
   /** For HTTP ports that use a listener's settings with another protocol. */
   readonly #derived: WatchedTls[] = [];
   readonly #options: WatchedTlsOptions;
@@ -45,8 +45,7 @@ export class TlsListeners {
     const all = requiredListenersOf(options.config);
     const isOptional = cluster !== null && options.config.bool('cluster.tls.optional');
     // If brokers have a dedicated listener, the client listeners are unaffected.
-    const dedicated = [cluster?.peerListener, cluster?.fallbackPeerListener].flatMap((one) => one ?? []);
-    const mixed = !isOptional ? [] : dedicated.length > 0 ? dedicated : listeners;
+    const mixed = !isOptional ? [] : cluster.peerListener === null ? listeners : [cluster.peerListener];
     this.#optional = new Set(mixed.map(keyOf));
     const withTls = all.filter((listener) => hasTls(listener) || this.isOptional(listener));
     this.#listeners = new Map(
@@ -62,7 +61,6 @@ export class TlsListeners {
     if (!hasTls(listener) && !this.isOptional(listener)) return;
     const tls = new WatchedTls(listener, this.#options);
     this.#listeners.set(keyOf(listener), tls);
-    if (this.#links?.listenerName === listener.name) this.#links = tls;
   }
 
   isOptional(listener: ListenerConfig): boolean {

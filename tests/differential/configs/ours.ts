@@ -40,8 +40,7 @@ function valuesOf(config: BrokerConfig): Values {
   const { interBrokerListenerName: ofBrokers, cluster } = config;
   // Kafka lists them in the order of `listeners`.
   const [first] = parseListeners(config.value).controllerListeners;
-  const ofControllers =
-    cluster?.extraPeerListeners.find(({ name }) => name === first?.name) ?? cluster?.peerListener ?? null;
+  const ofControllers = cluster === null ? null : (first ?? cluster.peerListener);
   values['(inter-broker listener)'] = ofBrokers;
   values['(controller listener)'] =
     ofControllers === null ? null : `${ofControllers.host}/${ofControllers.port}`;

@@ -174,9 +174,6 @@ test.each<[string, Settings]>([
   },
 );
 
-const namedFirst = { 'controller.listener.names': 'EXTRA,CONTROLLER' };
-const dialled = { ...namedFirst, 'controller.quorum.voters': '1@10.0.0.1:9095' };
-
 /** Starts a node on whose machine port 9095 is in use. */
 function launchBesidePort(cluster: ClusterWorld, nodeId: number, settings: Settings = {}) {
   const started = cluster.launch(nodeId, settings);
@@ -189,25 +186,10 @@ function launchBesidePort(cluster: ClusterWorld, nodeId: number, settings: Setti
 }
 
 test.each<[string, Settings, string]>([
-  ['is named first, but is not dialled', namedFirst, 'Port in use'],
+  ['has a port that is in use', {}, 'Port in use'],
   [
-    'is named first, behind a forwarded port',
-    { ...namedFirst, 'controller.quorum.voters': '1@10.0.0.1:19093' },
-    'Port in use',
-  ],
-  ['is named first and dialled', dialled, 'Port in use'],
-  [
-    'is named first and has the port of the registry',
-    { ...dialled, 'registry.port': '9095' },
-    'registry.port is 9095 too',
-  ],
-  [
-    'is named first and has no usable mechanism',
-    {
-      ...dialled,
-      ...loginOf('controller', 'PLAIN'),
-      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT,EXTRA:SASL_PLAINTEXT',
-    },
+    'has no usable mechanism',
+    { 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,EXTRA:SASL_PLAINTEXT' },
     'Listener EXTRA',
   ],
   ['has the port of the registry', { 'registry.port': '9095' }, 'registry.port is 9095 too'],
@@ -239,7 +221,7 @@ test("a wrong password is logged once, without the failures of the controller li
   ]);
 });
 
-test('a listener without a login does not replace a first-named one that has a login', async () => {
+test('a node does not start without its first-named controller listener', async () => {
   const cluster = new ClusterWorld(dedicated([1], () => ({})));
   const started = launchBesidePort(cluster, 1, {
     listeners: 'OLD://:9093,CONTROLLER://:9095',
@@ -247,38 +229,4 @@ test('a listener without a login does not replace a first-named one that has a l
     'listener.security.protocol.map': `${config['listener.security.protocol.map']},OLD:PLAINTEXT`,
   });
   await expect(cluster.until(started)).rejects.toThrow('Port in use');
-});
-
-test('a node joins with the SCRAM user of a first-named listener that stays closed', async () => {
-  const mechanism = 'SCRAM-SHA-256';
-  const cluster = new ClusterWorld({
-    nodeIds: [1, 2],
-    config: {
-      ...namedFirst,
-      ...loginOf('controller', mechanism),
-      ...loginOf('extra', mechanism),
-      'controller.quorum.voters': '1@10.0.0.1:9093',
-      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT,EXTRA:SASL_PLAINTEXT',
-      'sasl.mechanism.controller.protocol': mechanism,
-      'process.roles': '',
-      listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093,EXTRA://:9095',
-    },
-  });
-  await cluster.until(Promise.all([1, 2].map((nodeId) => launchBesidePort(cluster, nodeId))));
-  expect(cluster.running.flatMap(({ lines }) => lines).join()).not.toContain('Authentication failed');
-});
-
-test('a node without a vote joins if only its controller listener with another protocol opens', async () => {
-  const cluster = new ClusterWorld({
-    nodeIds: [1, 2],
-    config: {
-      ...config,
-      ...dialled,
-      'listener.security.protocol.map': `${config['listener.security.protocol.map']},EXTRA:PLAINTEXT`,
-      'process.roles': '',
-      listeners: 'INNER://:9094,CONTROLLER://:9093,EXTRA://:9095',
-    },
-  });
-  await cluster.until(Promise.all([cluster.launch(1), launchBesidePort(cluster, 2)]));
-  expect(cluster.node(2).lines.join()).toContain('Controller listener EXTRA stays closed');
 });

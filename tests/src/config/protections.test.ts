@@ -1,6 +1,8 @@
 import { loadBrokerConfig } from '../../../src/config/broker-config';
 import { readEnvironment } from '../../../src/config/environment/environment';
+import { variableFor } from '../../../src/config/environment/variables';
 import { STANDARD_AUTHORIZER } from '../../../src/config/protections';
+import { SeededRandom } from '../../sim/random';
 import { containerOf, type Variables } from './environment/compose-brokers';
 
 const MAP = 'listener.security.protocol.map';
@@ -117,6 +119,38 @@ test.each<Variables>([
   { KAFKA_SSL_CLIENT_AUTH: '', KAFKA_LISTENERS: '', KAFKA_MAX_CONNECTIONS: '' },
 ])('%j loses no protection, and starts', (variables) => {
   expect(loadVariables(variables).errors).toBeNull();
+});
+
+test('however a protection of a secured broker loses its value, no broker runs without it', () => {
+  const secured: Record<string, string> = {
+    listeners: 'CLIENT://:9092',
+    [MAP]: 'CLIENT:SSL',
+    'ssl.keystore.location': '/own.pem',
+    'ssl.client.auth': 'required',
+    'authorizer.class.name': STANDARD_AUTHORIZER,
+    'admin.token': 'secret',
+    'admin.host': 'localhost',
+    'console.mode': 'off',
+    'rest.security.protocol': 'SSL',
+  };
+  const protections = Object.keys(secured).filter((key) => key !== 'ssl.keystore.location');
+  const inVariables = (prefix: string, values: Record<string, string>) =>
+    loadVariables(
+      Object.fromEntries(Object.entries(values).map(([key, text]) => [variableFor(prefix, key), text])),
+    );
+  expect(inVariables('KAFKA_', secured).errors).toBeNull();
+  for (let seed = 0; seed < 200; seed++) {
+    const random = new SeededRandom(seed);
+    const [key, blank] = [random.pick(protections), random.pick(['', ' ', '\t', '\r'])];
+    const source = random.pick(['KAFKA_', 'KAFKA_CFG_', 'provider']);
+    const { config } =
+      source === 'provider'
+        ? load({ ...secured, ...providers, [key]: `${blank}${EMPTY_VARIABLE}` })
+        : inVariables(source, { ...secured, [key]: blank });
+    // Bitnami's image requires certificates by default.
+    const isSafe = config === null || config.value(key) === secured[key];
+    expect({ seed, key, source, isSafe }).toEqual({ seed, key, source, isSafe: true });
+  }
 });
 
 test('an empty token in an edited file of the image fails the start', () => {

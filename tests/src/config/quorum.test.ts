@@ -210,25 +210,39 @@ test.each([
 );
 
 test.each([
-  ['127.0.0.1', '1@127.0.0.1:9093,2@127.0.0.1:9193', '127.0.0.1'],
-  ['127.0.0.1', '1@localhost:9093,2@localhost:9193', 'localhost'],
-  ['127.0.0.2', '1@127.0.0.2:9093,2@127.0.0.2:9193', ''],
-  ['127.0.0.1', '1@127.0.0.1:9093,2@[::1]:9193', ''],
-  ['localhost', '1@[::1]:9093,2@[::1]:9193', '::1'],
-  ['127.0.0.1', '1@127.0.0.1:9093,2@two:9093', ''],
-  ['', '1@127.0.0.1:9093,2@127.0.0.1:9193', ''],
-])('with clients on "%s" and the voters %s, the port for brokers is on "%s"', (host, voters, expected) => {
-  const listeners = `PLAINTEXT://${host}:9092`;
-  const { peerListener } = cluster({ 'node.id': '1', listeners, 'controller.quorum.voters': voters })!;
+  ['1@127.0.0.1:9093,2@127.0.0.1:9193', 'localhost', []],
+  ['1@localhost:9093,2@[::1]:9193', 'localhost', []],
+  ['1@127.0.0.2:9093,2@127.0.0.3:9193', '127.0.0.2', ['127.0.0.2']],
+  ['1@127.0.0.1:9093,2@two:9093', '', []],
+])('with the voters %s, the port for brokers is on "%s"', (voters, expected, advertised) => {
+  const { advertisedPeers, peerListener } = cluster({ 'node.id': '1', 'controller.quorum.voters': voters })!;
   expect(peerListener).toMatchObject({ host: expected, port: 9093 });
+  expect(advertisedPeers.map(({ host }) => host)).toEqual(advertised);
 });
 
-test('the port for brokers is on all interfaces if a proxy publishes the listener', () => {
-  const { peerListener } = cluster({
-    'node.id': '1',
-    listeners: 'PLAINTEXT://127.0.0.1:9092',
-    'advertised.listeners': 'PLAINTEXT://one:9092',
-    'controller.quorum.voters': '1@localhost:9093',
+test.each([
+  ['', 'CONTROLLER://localhost:9093', 'localhost'],
+  ['', 'CONTROLLER://one:9093', ''],
+  ['10.0.0.1', '', '10.0.0.1'],
+])(
+  'a dynamic voter that listens on "%s" and advertises "%s" is bound to "%s"',
+  (host, advertised, expected) => {
+    const { peerListener } = cluster({
+      'process.roles': 'broker,controller',
+      'controller.quorum.bootstrap.servers': 'localhost:9093',
+      'controller.listener.names': 'CONTROLLER',
+      listeners: `PLAINTEXT://:9092,CONTROLLER://${host}:9093`,
+      'advertised.listeners': `PLAINTEXT://one:9092,${advertised}`,
+    })!;
+    expect(peerListener!.host).toBe(expected);
+  },
+);
+
+test('the first name in controller.listener.names counts, whatever the order of listeners', () => {
+  const { extraPeerListeners, peerListener } = cluster({
+    'controller.quorum.voters': '1@one:9093',
+    'controller.listener.names': 'NEW,OLD',
+    listeners: 'PLAINTEXT://:9092,OLD://:9093,NEW://:9095',
   })!;
-  expect(peerListener).toMatchObject({ host: '', port: 9093 });
+  expect([peerListener!.name, extraPeerListeners[0]!.name]).toEqual(['NEW', 'OLD']);
 });

@@ -6,8 +6,11 @@ import { listenAtAll } from '../../../http/listen';
 const CONNECTIONS_MAX = 32;
 
 /** @throws AdminListenError */
-export async function openHealthPort(port: number, isReady: () => boolean): Promise<() => void> {
-  const servers = await listenAtAll({ host: '', port }, () =>
+export async function openHealthPort(
+  at: { readonly host: string; readonly port: number },
+  isReady: () => boolean,
+): Promise<() => void> {
+  const servers = await listenAtAll(at, () =>
     createServer(({ url }, response) => {
       if (url === '/livez') response.end('live\n');
       else if (url !== '/readyz' && url !== '/healthz')

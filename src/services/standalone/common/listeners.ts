@@ -4,7 +4,9 @@ import { hostname } from 'node:os';
 import { addressText } from '../../../../protocol';
 import { descriptorsPerBroker } from '../../../../storage';
 import { fixedShare } from '../../../base/descriptor-ledger';
+import { takesHost } from '../../../config/bind-hosts';
 import { listElements } from '../../../config/keys';
+import { namedHost } from '../../../config/listeners';
 import { nodeMemoryPlan } from '../../../host/node/heap';
 import { ownersFiles } from '../../../host/node/owners-files';
 import type { Api } from '../../../http/api';
@@ -58,8 +60,8 @@ export class Listeners {
 
   /** Validates the settings without opening a port. @throws RefusedSettingError */
   constructor(name: string, defaultPort: number, settings: Settings, logger: Logger) {
-    this.hostName = settings.text('host.name') ?? hostname();
     this.endpoints = endpointsOf(settings, defaultPort);
+    this.hostName = settings.text('host.name') ?? (namedHost(settings.host ?? '') || hostname());
     const hasHttps = this.endpoints.some(({ scheme }) => scheme === 'https');
     const isBasic = settings.choice(['authentication.method'], ['NONE', 'BASIC'], 'NONE') === 'BASIC';
     checkEmpty(settings, hasHttps);
@@ -135,32 +137,28 @@ function endpointsOf(settings: Settings, defaultPort: number): readonly Endpoint
   const schemes = new Map(pairs.map((pair) => pair.split(':') as [string, string]));
   const text =
     settings.text('listeners') ?? `http://0.0.0.0:${settings.integer(['port'], defaultPort, 0, 65_535)}`;
-  return listElements(text).map((listener) => {
+  return listElements(text).map((listener, index) => {
     const [, name = '', ipv6, host, port] = LISTENER.exec(listener) ?? [];
     const scheme = schemes.get(name.toLowerCase()) ?? name.toLowerCase();
     if ((scheme !== 'http' && scheme !== 'https') || Number(port) > 65_535)
       return settings.refuse('listeners', `expected http://HOST:PORT or https://HOST:PORT, not ${listener}`);
+    const own = ipv6 ?? host!;
+    const bound = settings.host !== null && takesHost(own, settings.host, index === 0) ? settings.host : own;
     // As in Java, 0.0.0.0 includes IPv6, to which `localhost` may resolve.
-    return { scheme, host: host === '0.0.0.0' ? '' : (ipv6 ?? host!), port: Number(port) };
+    return { scheme, host: bound === '0.0.0.0' ? '' : bound, port: Number(port) };
   });
 }
 
-/** An unset shell variable must not silently lift a protection that other settings ask for. */
 function checkEmpty(settings: Settings, hasHttps: boolean): void {
-  settings.warnOfEmpty(
-    ['authentication.method'],
-    ['authentication.realm', 'authentication.roles'],
-    'Set it to BASIC, or to NONE to serve anonymous clients.',
-  );
-  settings.warnOfEmpty(
-    ['listeners'],
-    ['ssl.keystore.location', 'ssl.keystore.key'],
-    'Name an https listener, or an http listener to serve clients without TLS.',
-  );
+  settings.refuseEmpty(['authentication.method'], 'Set it to BASIC, or to NONE to serve anonymous clients.');
+  if (settings.text('ssl.keystore.location', 'ssl.keystore.key') !== null)
+    settings.refuseEmpty(
+      ['listeners'],
+      'Name an https listener, or an http listener to serve clients without TLS.',
+    );
   if (hasHttps)
-    settings.warnOfEmpty(
+    settings.refuseEmpty(
       ['ssl.client.authentication', 'ssl.client.auth'],
-      ['ssl.truststore.location', 'ssl.truststore.certificates'],
       `Set ${settings.nameOf('ssl.client.authentication')} to REQUIRED, or to NONE to serve clients without a certificate.`,
     );
 }
@@ -179,13 +177,19 @@ function checkPlaintext(settings: Settings, endpoints: readonly Endpoint[], isBa
     warnOfUnused([...takeTlsValues(settings).keys()], 'without an https listener');
   } else if (plain.length > 0 && needsCertificates && !isBasic)
     settings.warnings.push(`${plain.map(urlOf).join(', ')} accepts clients without a certificate`);
-  if (!isBasic) {
-    const keys = ['authentication.realm', 'authentication.roles', 'authentication.skip.paths'];
-    warnOfUnused(
-      keys,
-      `without ${settings.nameOf('authentication.method')}=BASIC, so clients are not authenticated`,
-    );
+  if (isBasic) {
+    settings.refuseEmpty(['authentication.roles'], 'Name the roles, or write ** to admit every user.');
+    return;
   }
+  const method = 'authentication.method';
+  const keys = ['authentication.realm', 'authentication.roles', 'authentication.skip.paths'];
+  const unused = keys.find((key) => settings.text(key) !== null);
+  if (unused !== undefined && settings.text(method) === null)
+    settings.refuse(
+      unused,
+      `it has no effect, so clients would need no password. Set ${settings.nameOf(method)} to BASIC, or to NONE if that is intended`,
+    );
+  settings.markRead(keys);
 }
 
 /** Servlet patterns: a whole path, or a prefix that ends in `/*`. */

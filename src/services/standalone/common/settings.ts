@@ -11,6 +11,8 @@ export interface SettingsInput {
   readonly emptyVariables?: ReadonlyMap<string, string>;
   /** In a container, messages name a missing setting as a variable with this prefix. */
   readonly variablePrefix: string | null;
+  /** The address to listen on, from the command line. */
+  readonly host?: string | undefined;
   /** The JAAS file of the JVM options; null if there is none. */
   readonly jaasFile: string | null;
 }
@@ -24,6 +26,7 @@ const INACTIVE = /^(?:false|none)?$/i;
 
 export class Settings {
   readonly jaasFile: string | null;
+  readonly host: string | null;
   readonly warnings: string[] = [];
   readonly #input: SettingsInput;
   readonly #read = new Set<string>();
@@ -31,6 +34,7 @@ export class Settings {
   constructor(input: SettingsInput) {
     this.#input = input;
     this.jaasFile = input.jaasFile;
+    this.host = input.host ?? null;
   }
 
   /** The key as the user has written it, or would write it. */
@@ -44,16 +48,16 @@ export class Settings {
     throw new RefusedSettingError(`${this.nameOf(key)}: ${reason}`);
   }
 
-  /** Warns of a protection that is written down without a value, if one of `witnesses` shows that it was asked for. */
-  warnOfEmpty(synonyms: readonly string[], witnesses: readonly string[], remedy: string): void {
+  /**
+   * Refuses a protection that is written down without a value, as an unset shell variable leaves it.
+   *
+   * @param remedy  Also tells how to run without the protection.
+   */
+  refuseEmpty(synonyms: readonly string[], remedy: string): void {
     const { emptyVariables, values } = this.#input;
-    const hasValue = (key: string): boolean => Boolean(values.get(key)?.trim());
     const empty = synonyms.find((key) => values.has(key) || emptyVariables?.has(key));
-    const witness = witnesses.find(hasValue);
-    if (empty !== undefined && witness !== undefined && !synonyms.some(hasValue))
-      this.warnings.push(
-        `${this.nameOf(empty)} is empty and counts as unset, although ${this.nameOf(witness)} is set. ${remedy}`,
-      );
+    if (empty !== undefined && !synonyms.some((key) => values.get(key)?.trim()))
+      throw new RefusedSettingError(`${this.nameOf(empty)} is empty. ${remedy}`);
   }
 
   /** The value of the first of the synonyms that is set and not empty. */

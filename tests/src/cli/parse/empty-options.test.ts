@@ -15,7 +15,8 @@ test.each([
   expect(warnings).toHaveLength(line === expected ? 0 : 1);
 });
 
-test.each(['host', 'command-config'])('an empty --%s is accepted with a warning', (name) => {
+test('an empty --command-config is accepted with a warning', () => {
+  const name = 'command-config';
   const outline = outlineOf('run', '', (own) => own.option(name, { type: 'string' }));
   const warnings: string[] = [];
   expect(valueError(outline, [`--${name}=`], { [name]: '' }, (one) => warnings.push(one))).toBeNull();

@@ -1,7 +1,6 @@
 import { readPlainStart } from '../../../../src/cli/start/arguments';
 import { readConfigs } from '../../../../src/cli/start/configs';
 import { readyLine } from '../../../../src/cli/start/ready';
-import { adminHostOf } from '../../../../src/services/admin/auth';
 
 const configsOf = (line: string, freePorts?: readonly number[]) =>
   readConfigs(readPlainStart(line.split(' '))!, null, null, freePorts);
@@ -20,15 +19,8 @@ test.each([
   expect([config.int('admin.port'), needsAdmin]).toEqual([port, isNeeded]);
 });
 
-test('an empty --host does not open the admin port of a secured broker', () => {
-  const secured = ['authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'];
-  const hostOf = (host: string, override: readonly string[]): string =>
-    adminHostOf(readConfigs({ host, override, memory: true }, null, null)[0]!.config);
-  expect([hostOf('', secured), hostOf('0.0.0.0', secured), hostOf('', [])]).toEqual([
-    'localhost',
-    '0.0.0.0',
-    '',
-  ]);
+test('an empty --host, which an unset shell variable leaves, is refused', () => {
+  expect(() => readConfigs({ host: '', override: [], memory: true }, null, null)).toThrow('empty value');
 });
 
 test('nodes on free ports know the ports of each other', () => {

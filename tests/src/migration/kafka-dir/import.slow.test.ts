@@ -67,7 +67,12 @@ async function onBroker<T>(
     storage: { directory },
     log: ({ message }) => void lines.push(message),
     ...options,
-    config: { 'journal.file.bytes': 1 << 20, 'cluster.silence.limit.ms': 3_000, ...options.config },
+    config: {
+      'authorizer.class.name': 'none',
+      'journal.file.bytes': 1 << 20,
+      'cluster.silence.limit.ms': 3_000,
+      ...options.config,
+    },
   });
   const cluster = new Cluster({
     bootstrap: parseBootstrap(broker.bootstrapServers)!,

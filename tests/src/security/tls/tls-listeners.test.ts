@@ -46,31 +46,3 @@ test('a listener gets the certificates that its files have, and keeps its own wh
   tls.close();
   expect(watched.size).toBe(0);
 });
-
-test('a first-named controller listener needs no certificate if another can take its place', () => {
-  const open = (...withCertificates: string[]) => {
-    const config = defaultBrokerConfig({
-      listeners: 'PLAINTEXT://:9092,OLD://:9093,NEW://:9094',
-      'controller.listener.names': 'NEW,OLD',
-      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,OLD:SSL,NEW:SSL',
-      'controller.quorum.voters': '1@one:19093',
-      ...Object.fromEntries(
-        withCertificates.map((name) => [
-          `listener.name.${name}.ssl.keystore.location`,
-          certificatePath('broker'),
-        ]),
-      ),
-    });
-    const files = { read: (name: string) => readFileSync(name), watch: () => () => {} };
-    return {
-      tls: new TlsListeners({ config, files, logger: lineLogger() }),
-      named: config.cluster!.peerListener!,
-    };
-  };
-  const partial = open('old');
-  expect(() => partial.tls.add(partial.named)).toThrow('Listener NEW uses TLS but has no certificate');
-  expect(partial.tls.linkSettings()).not.toBeNull();
-  const { named, tls } = open('old', 'new');
-  tls.add(named);
-  expect(tls.linkSettings()).toBe(tls.settingsOf(named));
-});

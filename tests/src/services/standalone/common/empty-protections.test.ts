@@ -28,31 +28,28 @@ const TRUSTING = {
 };
 
 describe.each([fromFile, fromVariables])('%p', (settingsOf) => {
-  function warningsOf(values: Values): readonly string[] {
-    const settings = settingsOf(values);
-    expect(new Listeners('registry', 0, settings, lineLogger()).endpoints).toHaveLength(1);
-    return settings.warnings.filter((line) => line.includes('is empty'));
-  }
+  const open = (values: Values) => new Listeners('registry', 0, settingsOf(values), lineLogger());
 
   test.each<[string, Values]>([
+    ['authentication.method', {}],
     ['authentication.method', { 'authentication.realm': 'R' }],
-    ['authentication.method', { 'authentication.roles': 'admin' }],
+    ['authentication.roles', { 'authentication.method': 'BASIC' }],
     ['ssl.client.authentication', TRUSTING],
     ['ssl.client.auth', TRUSTING],
     ['listeners', { 'ssl.keystore.location': '/own.pem' }],
-  ])('an empty %s counts as unset beside other settings, with a warning (%#)', (key, others) => {
+  ])('an empty %s fails the start (%#)', (key, others) => {
     const name = settingsOf({ [key]: '' }).nameOf(key);
-    expect(warningsOf({ ...others, [key]: ' ' })).toEqual([
-      expect.stringContaining(`${name} is empty and counts as unset, although`),
-    ]);
-    expect(warningsOf({ [key]: '' })).toEqual([]);
+    expect(() => open({ ...others, [key]: ' ' })).toThrow(`${name} is empty. `);
+  });
+
+  test('a realm without a method fails the start', () => {
+    expect(() => open({ 'authentication.realm': 'R' })).toThrow('or to NONE if that is intended');
   });
 
   test.each<Values>([
     { 'authentication.method': 'NONE', 'authentication.realm': 'R' },
-    { 'authentication.realm': 'R' },
-    { 'authentication.method': '', 'authentication.realm': '' },
-  ])('%j starts without that warning', (values) => {
-    expect(warningsOf(values)).toEqual([]);
+    { listeners: '', 'ssl.client.authentication': '' },
+  ])('%j starts', (values) => {
+    expect(open(values).endpoints).toHaveLength(1);
   });
 });

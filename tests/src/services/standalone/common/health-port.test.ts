@@ -6,7 +6,7 @@ test.each([
   [true, [200, 200, 200, 404]],
 ])('the probes of a service that is ready (%s) have the statuses %j', async (isReady, expected) => {
   const port = await freePort();
-  const close = await openHealthPort(port, () => isReady);
+  const close = await openHealthPort({ host: '127.0.0.1', port }, () => isReady);
   const statuses = ['livez', 'readyz', 'healthz', 'other'].map(
     async (path) => (await fetch(`http://127.0.0.1:${port}/${path}`)).status,
   );

@@ -1,0 +1,134 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { isLoopback } from '../../../src/base/loopback';
+import { readPlainStart } from '../../../src/cli/start/arguments';
+import { readConfigs } from '../../../src/cli/start/configs';
+import type { BrokerConfig } from '../../../src/config/broker-config';
+import { peerListenersOf } from '../../../src/config/quorum';
+import { adminHostOf } from '../../../src/services/admin/auth';
+import { apiHostOf } from '../../../src/services/in-broker/ports';
+import { SeededRandom } from '../../sim/random';
+
+const folder = mkdtempSync(join(tmpdir(), 'pyralog-hosts-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+type Settings = Readonly<Record<string, string>>;
+
+function startWith(line: string, settings: Settings = {}, isFile = false) {
+  const pairs = Object.entries(settings).map((pair) => pair.join('='));
+  const file = join(folder, 'server.properties');
+  if (isFile) writeFileSync(file, pairs.join('\n'));
+  const words = isFile ? [file] : pairs.flatMap((pair) => ['--override', pair]);
+  return readConfigs(readPlainStart([...words, ...line.split(' ').filter(Boolean)])!, null, null);
+}
+
+/** The hosts of the Kafka ports by number, and of the HTTP ports by name. */
+const hostsOf = (config: BrokerConfig): Record<string, string> => ({
+  ...Object.fromEntries(
+    [...config.listeners, ...peerListenersOf(config.cluster)].map(({ host, port }) => [port, host]),
+  ),
+  admin: adminHostOf(config),
+  registry: apiHostOf('registry', config),
+  rest: apiHostOf('rest', config),
+});
+
+const openPorts = (config: BrokerConfig): string[] =>
+  Object.entries(hostsOf(config)).flatMap(([port, host]) => (isLoopback(host) ? [] : port));
+
+test.each([
+  '',
+  '--demo --memory',
+  '--port 0',
+  '--nodes 4',
+  '--processes 2',
+  '--override admin.token=secret',
+  '--override controller.quorum.voters=',
+])('"%s" opens no port to other machines', (line) => {
+  expect(startWith(line).flatMap(({ config }) => openPorts(config))).toEqual([]);
+});
+
+test.each<[string, Settings, boolean]>([
+  ['--host 0.0.0.0', {}, false],
+  ['--host :: --nodes 3', {}, false],
+  ['', {}, true],
+  ['--nodes 3', {}, true],
+  ['', { listeners: 'PLAINTEXT://:9092' }, false],
+  ['', { 'advertised.listeners': 'PLAINTEXT://one:9092' }, false],
+  ['', { 'controller.quorum.voters': '1@one:9093' }, false],
+  ['', { 'controller.quorum.bootstrap.servers': 'one:9092' }, false],
+])('"%s" with %j accepts clients of other machines', (line, settings, isFile) => {
+  expect(openPorts(startWith(line, settings, isFile)[0]!.config)).toContain('9092');
+});
+
+const withVoters = (voters: string, controllerHost = ''): Settings => ({
+  'controller.quorum.voters': voters,
+  'controller.listener.names': 'CONTROLLER',
+  listeners: `PLAINTEXT://:9092,CONTROLLER://${controllerHost}:9093`,
+});
+
+test.each([
+  ['10.0.0.1', '1@one:9093,2@two:9093', '', '10.0.0.1', 0],
+  ['10.0.0.1', '1@10.0.0.1:9093,2@10.0.0.2:9093', '', '10.0.0.1', 0],
+  ['10.0.0.1', '1@one:9093,2@two:9093', '10.0.1.1', '10.0.1.1', 0],
+  ['10.0.0.1', '1@localhost:9093', '', 'localhost', 0],
+  ['127.0.0.1', '1@one:9093', '', '127.0.0.1', 0],
+  ['0.0.0.0', '1@[fd00::1]:9093,2@[fd00::2]:9093', '', '', 0],
+  ['127.0.0.1', '1@one:9093,2@two:9093', '', '', 1],
+  ['10.0.0.1', '1@10.0.1.1:9093,2@10.0.1.2:9093', '', '', 1],
+])('--host %s with the voters %s binds CONTROLLER://%s to "%s"', (host, voters, own, bound, warningCount) => {
+  const { config, warnings } = startWith(`--host ${host}`, withVoters(voters, own))[0]!;
+  expect(hostsOf(config)).toMatchObject({ 9092: host, 9093: bound });
+  expect(warnings).toHaveLength(warningCount);
+});
+
+test('no combination of settings opens a port that nobody has asked for', () => {
+  const outcomes = new Set<string>();
+  for (let seed = 0; seed < 600; seed++) {
+    const random = new SeededRandom(seed);
+    const pick = <T>(...choices: T[]): T => random.pick(choices);
+    const anyHost = (): string => pick('', '', '0.0.0.0', 'localhost', '127.0.0.1', '10.0.0.1');
+    const protocols = pick(
+      ['PLAINTEXT'],
+      ['SSL'],
+      ['PLAINTEXT', 'SASL_SSL'],
+      ['SASL_PLAINTEXT', 'PLAINTEXT'],
+    );
+    const written = protocols.map(anyHost);
+    const quorum = pick(['localhost'], ['127.0.0.1', '[::1]'], ['127.0.0.2'], ['one'], ['one', 'two']);
+    const hasController = pick(true, false);
+    const isMapped = hasController && pick(true, false);
+    const isSelected = protocols.includes('PLAINTEXT') && pick(true, false);
+    const host = pick(null, null, '127.0.0.1', 'localhost', '0.0.0.0', '10.0.0.1');
+    const settings = {
+      'controller.quorum.voters': quorum.map((name, at) => `${at + 1}@${name}:${9093 + at}`).join(),
+      listeners: [
+        ...protocols.map((name, at) => `${name}://${written[at]}:${9000 + at}`),
+        ...(hasController ? [`CONTROLLER://${anyHost()}:9093`] : []),
+      ].join(),
+      ...(hasController && { 'controller.listener.names': 'CONTROLLER' }),
+      ...(isMapped && { 'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT' }),
+      ...(isSelected && { 'inter.broker.listener.name': 'PLAINTEXT' }),
+    };
+    const isSecured = protocols.some((name) => name !== 'PLAINTEXT');
+    const problems: string[] = [];
+    try {
+      const { config } = startWith(host === null ? '' : `--host ${host}`, settings, pick(true, false))[0]!;
+      const open = openPorts(config);
+      outcomes.add(`the controller is open: ${open.includes('9093')}`);
+      const isPlain = config.cluster!.peerListener!.securityProtocol === 'PLAINTEXT';
+      const isAsked = hasController ? isMapped : isSelected;
+      if (open.includes('9093') && isSecured && isPlain && !isAsked) problems.push('an open controller');
+      if (open.includes('9093') && quorum[0] !== 'one') problems.push('a local voter is open');
+      if (isLoopback(host ?? '') && !quorum.includes('two') && open.length > 0) problems.push('--host');
+      if (isLoopback(written[1] ?? '') && open.includes('9001')) problems.push('a listener was widened');
+      if (host === null && open.includes('9000') === isLoopback(written[0]!)) problems.push('clients');
+      if (!hasController && quorum.includes('two') && !open.includes('9093')) problems.push('unreachable');
+    } catch (error) {
+      outcomes.add('refused');
+      if (!isSecured || !/if that is intended/.test(String(error))) problems.push(String(error));
+    }
+    expect({ seed, host, settings, problems }).toEqual({ seed, host, settings, problems: [] });
+  }
+  expect(outcomes.size).toBe(3);
+});
