@@ -1,5 +1,5 @@
 /** A partition's state for one producer, and the rules for that producer's next batch (KIP-98, KIP-890). */
-import { REGISTRY_PRODUCER_ID } from '../../base/registry-producer';
+
 import {
   AppendErrorCode,
   baseOffsetOf,
@@ -13,6 +13,7 @@ import {
   producerIdOf,
   readEndMarker,
 } from '../../../protocol/batch';
+import { REGISTRY_PRODUCER_ID } from '../../base/registry-producer';
 
 /** As in Kafka: an idempotent producer has at most five requests in flight. */
 export const REMEMBERED_BATCHES_MAX = 5;
