@@ -7,6 +7,7 @@ import { saltPassword } from '../../client/admin/passwords';
 import { randomOctets } from '../../client/random';
 import { firstUserText, parseFirstUser } from '../../config/first-users';
 import { parseProperties } from '../../config/properties';
+import { defaultDirectory, misreadDirectory } from '../../launch/default-directory';
 import { featureLookupParts, LATEST_VERSION } from './admin/feature-levels';
 import { featureSettings, quorumSettings } from './format-settings';
 import { JavaError, TerseError, traceText } from './java/errors';
@@ -96,7 +97,7 @@ const USERS = 'initial.scram.users';
 const IDENTITY = 'identity';
 
 const dataDirectoriesOf = (settings: Settings): readonly string[] =>
-  (settings.get('log.dirs') ?? settings.get('log.dir') ?? '/tmp/kafka-logs')
+  (settings.get('log.dirs') ?? settings.get('log.dir') ?? defaultDirectory())
     .split(',')
     .map((directory) => directory.trim())
     .filter((directory) => directory !== '');
@@ -117,6 +118,9 @@ async function format(settings: Settings, options: ParsedOptions, terminal: Term
       'org.apache.kafka.common.config.ConfigException',
       'Missing required configuration "node.id" which has no default value.',
     );
+  const key = settings.has('log.dirs') ? 'log.dirs' : 'log.dir';
+  const misread = misreadDirectory(key, settings.get(key) ?? '');
+  if (misread !== null) throw new TerseError(misread);
   const directories = directoriesOf(settings);
   const taken = directories.filter(isFormatted);
   if (taken.length > 0 && !options.has('ignore-formatted')) {

@@ -68,7 +68,7 @@ export const startOptions = {
   'data-dir': {
     type: 'string',
     describe: 'Data directory (log.dirs)',
-    defaultDescription: './data; with a properties file, its log.dirs or /tmp/kafka-logs',
+    defaultDescription: 'log.dirs, or else ./data',
   },
   memory: {
     type: 'boolean',

@@ -16,6 +16,13 @@ import { clientListener, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
 import { isForeignKey } from '../../config/served-keys';
 import { nodeMemoryPlan } from '../../host/node/heap';
+import {
+  DEFAULT_DIRECTORY,
+  defaultDirectory,
+  isVolume,
+  KAFKA_DIRECTORY,
+  misreadDirectory,
+} from '../../launch/default-directory';
 import { hasClusterId, hasIdentity, hasKafkaData } from '../../launch/directory-contents';
 import { forLocalNodes, LOCAL_NODES_MAX, localNodeOverrides, ONE_COPY } from '../../launch/local-nodes';
 import { IN_MEMORY_DEFAULTS } from '../../launch/node-storage';
@@ -65,10 +72,8 @@ export function readConfigs(
   if (nodes === undefined) {
     if (memory) return [readConfig(options, file, logger, environment)];
     checkOneDirectory(configuredDirectory(options, file) ?? '', environment);
-    const single = readConfig(options, file, logger, environment);
-    if (options.config !== undefined && configuredDirectory(options, file) === undefined)
-      logger?.warn(temporaryDirectoryWarning(options.config, single.config.logDir));
-    return [single];
+    const isDefault = file !== null && configuredDirectory(options, file) === undefined;
+    return [readConfig(options, isDefault ? withDefaultDirectory(file, logger) : file, logger, environment)];
   }
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > LOCAL_NODES_MAX)
     throw new UsageError(`${option} ${nodes}: expected a whole number from 1 to ${LOCAL_NODES_MAX}`);
@@ -140,11 +145,16 @@ function configuredDirectory(
   return dataDir ?? settings.get('log.dirs') ?? settings.get('log.dir');
 }
 
-function temporaryDirectoryWarning(file: string, directory: string): string {
-  const advice = existsSync(join(DEFAULT_DIRECTORY, 'identity'))
-    ? `To use the data in ${DEFAULT_DIRECTORY}, add --data-dir ${DEFAULT_DIRECTORY}`
-    : 'Set log.dirs or --data-dir';
-  return `${file} does not set log.dirs, so the data is stored in ${directory}, which the system may empty at any time. ${advice}.`;
+function withDefaultDirectory(
+  file: ReadonlyMap<string, string>,
+  logger: Logger | null,
+): ReadonlyMap<string, string> {
+  const directory = defaultDirectory();
+  if (directory === KAFKA_DIRECTORY && !isVolume(directory))
+    logger?.warn(
+      `log.dirs is not set, and the data stays in ${directory}, which the system may empty at any time. Move that directory, and set log.dirs.`,
+    );
+  return new Map(file).set('log.dirs', directory);
 }
 
 /** The directory that contains those of the nodes. */
@@ -167,10 +177,12 @@ function nodesDirectory(
 
 /** Kafka spreads its data over several directories; Pyralog has written to one of them at most. */
 function checkOneDirectory(setting: string, environment: Environment | null): void {
+  const key = environment?.variableOf.get('log.dirs') ?? environment?.variableOf.get('log.dir') ?? 'log.dirs';
+  const misread = misreadDirectory(key, setting);
+  if (misread !== null) throw new UsageError(misread);
   const directories = listElements(setting);
   if (directories.length < 2) return;
   const hasData = (path: string): boolean => hasIdentity(path) || hasIdentity(join(path, '0'));
-  const key = environment?.variableOf.get('log.dirs') ?? 'log.dirs';
   const own = directories.find(hasData);
   const advice =
     own === undefined && directories.some(hasKafkaData)
@@ -336,4 +348,3 @@ function checkedPort(option: string, port: number, lowest = 0): number {
 const servesLoopback = /^(?:|localhost|127\.0\.0\.1|0\.0\.0\.0|::)$/;
 
 const DEFAULT_PORT = 9092;
-const DEFAULT_DIRECTORY = './data';

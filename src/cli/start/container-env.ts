@@ -5,6 +5,7 @@ import { networkInterfaces } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { withDefaultAddresses } from '../../config/environment/addresses';
 import { dialects, type Environment, isDialect, readEnvironment } from '../../config/environment/environment';
+import { isVolume } from '../../launch/default-directory';
 import { namesIn, storeDirectory } from '../../launch/directory-contents';
 import type { Logger } from '../../telemetry/logger';
 import { type StartArguments, UsageError } from './arguments';
@@ -120,12 +121,6 @@ function fileOrNull(path: string): Uint8Array | null {
     if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return null;
     throw error;
   }
-}
-
-/** Images have a directory at every possible mount point, so only the system knows whether a volume is mounted. */
-function isVolume(path: string): boolean {
-  const mounts = String(fileOrNull('/proc/self/mountinfo') ?? '').split('\n');
-  return mounts.some((line) => line.split(' ')[4] === path);
 }
 
 /** The command may hold secrets, so errors do not repeat it. */

@@ -17,16 +17,13 @@ export function renderDefaults(): string {
     ['without: a cluster', load(null, ofCluster)],
   ]);
   const configs = [...starts.values()];
-  // A broker's id is 1 in both cases, and the brokers of a cluster each have their own.
+  // A broker's id is 1 in both cases, and the brokers of a cluster each have their own. The data directory is the same too.
   const keys = new Set(
-    configs.flatMap(({ shippedKeys }) => [...shippedKeys].filter((key) => key !== 'node.id')),
+    configs.flatMap(({ shippedKeys }) =>
+      [...shippedKeys].filter((key) => key !== 'node.id' && key !== 'log.dirs'),
+    ),
   );
-  const rows = [...keys]
-    .sort()
-    .map((key) => [
-      key,
-      ...configs.map((config) => (key === 'log.dirs' ? config.logDir : config.value(key)!)),
-    ]);
+  const rows = [...keys].sort().map((key) => [key, ...configs.map((config) => config.value(key)!)]);
   return table(
     ['setting', ...starts.keys()],
     rows.map((row) => row.map(code)),

@@ -141,7 +141,7 @@ test.each([
   ['--data-dir @/kafka', 'pyralog start --override ignore.foreign.data=true --data-dir @/kafka'],
   ['--data-dir @/kafka --override admin.token=secret', 'start --override admin.token=... --override ignore'],
   ['--override log.dirs=@/new,@/backup', '2 are named. Use log.dirs=@/backup'],
-  ['@/server.properties', 'does not set log.dirs, so the data is stored in /tmp/kafka-logs'],
+  ['--override log.dirs="@/new"', 'the quotes would be part of the directory'],
 ])('pyralog start %s says: %s', async (command, advice) => {
   const before = files();
   expect(await check(command)).toContain(advice);
@@ -151,6 +151,7 @@ test.each([
 test.each([
   ['kafka', {}, 'To start without that data: set KAFKA_IGNORE_FOREIGN_DATA=true'],
   ['kafka', { KAFKA_IGNORE_FOREIGN_DATA: 'true' }, "warn @/kafka contains Apache Kafka's data"],
+  ['new # on the volume', {}, 'KAFKA_LOG_DIRS=@/new # on the volume: the comment would be part'],
   ['parent', {}, 'To use that data: set KAFKA_LOG_DIRS=@/parent/data\n'],
   ['a/b/seven', { KAFKA_NODE_ID: '2' }, 'To use that data: set KAFKA_NODE_ID=7'],
   ['a/b/three', {}, 'To use that data: pyralog start --data-dir @/a/b/three --nodes 3 --env\n'],
