@@ -3,6 +3,7 @@ import type { Mutant } from './mutant';
 const machine = 'tests/src/metadata/log/machine.test.ts';
 const properties = 'tests/src/metadata/controller-property.test.ts';
 const brokers = 'tests/src/metadata/controller/brokers.test.ts';
+const growth = 'tests/src/broker/moves/growing-cluster.slow.test.ts';
 const leaders = 'tests/src/metadata/leaders.test.ts';
 const producerIds = 'tests/src/metadata/log/producer-ids.test.ts';
 
@@ -31,6 +32,30 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     find: 'partitionRecord(id, partition)',
     replace: '{ ...partitionRecord(id, partition), directories: undefined }',
     simulation: machine,
+  },
+  {
+    name: 'a snapshot forgets that a partition is to grow',
+    rule: 'a factor is kept or reached',
+    file: 'src/metadata/log/snapshot.ts',
+    find: 'partitionRecord(id, partition)',
+    replace: 'partitionRecord(id, { ...partition, wantedFactor: undefined })',
+    simulation: growth,
+  },
+  {
+    name: 'a new partition does not grow with its topic',
+    rule: 'a factor is kept or reached',
+    file: 'src/metadata/controller/partitions.ts',
+    find: 'topic.partitions[0]!;',
+    replace: '{ wantedFactor: undefined };',
+    simulation: growth,
+  },
+  {
+    name: 'the controller overrides the factor of a reassignment',
+    rule: 'a factor is kept or reached',
+    file: 'src/metadata/controller/reassignments.ts',
+    find: 'isChoice ? { ...partition, wantedFactor: target.length } : partition',
+    replace: 'partition',
+    simulation: growth,
   },
   {
     name: 'a change of one setting drops the others of a broker',

@@ -2,6 +2,7 @@
 export type Rule =
   | 'a cluster has one identity'
   | 'a contact has no gaps'
+  | 'a factor is kept or reached'
   | 'a full disk loses nothing'
   | 'a one-way failure deposes no leader'
   | 'a right ends with its token'

@@ -125,3 +125,11 @@ test('topics, groups and client metrics describe the same settings as Kafka', ()
   );
   expect(differences('client-metrics', describeClientMetrics(new Map(), false))).toEqual([]);
 });
+
+test('the default replication factor is described as one that the cluster can meet', () => {
+  const unset = loadBrokerConfig({ file: new Map(), overrides: new Map() }).config!;
+  const valueWith = (brokerCount: number) =>
+    describeBroker(unset, false, brokerCount).find(({ name }) => name === 'default.replication.factor')!
+      .value;
+  expect([1, 2, 3, 4].map(valueWith)).toEqual(['1', '2', '3', '3']);
+});
