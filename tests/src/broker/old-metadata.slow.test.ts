@@ -561,7 +561,9 @@ describe('logs', () => {
     expect([starts(), isSuspended(cluster, 1), isSuspended(cluster, 2)]).toEqual([[0, 0], true, false]);
     await cluster.heal();
     expect([starts(), isSuspended(cluster, 1)]).toEqual([[0, 1], false]);
-    expect(cluster.node(1).lines.filter((line) => /suspended retention|confirmed again/.test(line))).toEqual([
+    // A retention check that runs while the broker catches up logs that reason too.
+    const lines = cluster.node(1).lines.filter((line) => !line.endsWith('other nodes have newer metadata'));
+    expect(lines.filter((line) => /suspended retention|confirmed again/.test(line))).toEqual([
       expect.stringMatching(/^warn .* nor these brokers, which may have newer settings: (2, 9|9, 2)/),
       expect.stringMatching(/^info /),
     ]);
@@ -812,7 +814,8 @@ test('a controller that is still starting stops waiting for a leader when the to
   await cluster.create('u', [1]);
   for (const nodeId of [3, 9]) cluster.crash(nodeId);
   cluster.world.network.block('10.0.0.9', '10.0.0.3');
-  await cluster.pass(1_000);
+  // With this pause, broker 1 repeats its request before the controller has finished its start.
+  await cluster.pass(1_100);
   const { metadata } = cluster.broker(1).services;
   const topicId = metadata.image.topicsByName.get('u')!.id;
   // The last partition gets no leader.
