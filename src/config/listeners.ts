@@ -1,5 +1,6 @@
 /** Parses `listeners`, `advertised.listeners` and the keys that refer to them by name. */
 import { listElements } from './keys';
+import { hasKeyStore } from './security-settings';
 
 export interface ListenerConfig {
   readonly name: string;
@@ -143,11 +144,7 @@ export function guessedProtocols(
     .filter(([name, protocol]) => protocol !== 'PLAINTEXT' && protocol !== name)
     .filter(([name]) => name !== interBrokerName && !all.some((listener) => listener.name === name));
   // A node that is only a controller has no other listener that would show the intent.
-  const hasCredentials = [...settings].some(
-    ([name, text]) =>
-      /(?:ssl\.keystore\.(?:location|key)|^sasl\.mechanism\.controller\.protocol)$/.test(name) &&
-      text.trim() !== '',
-  );
+  const hasCredentials = hasKeyStore(settings) || Boolean(settings.get('sasl.mechanism.controller.protocol'));
   const isSecured =
     unused.length > 0 ||
     hasCredentials ||

@@ -11,7 +11,15 @@ const AUTHORIZER = 'authorizer.class.name';
 const MAP = 'listener.security.protocol.map';
 
 /** The value of authorizer.class.name with which a user states that no ACLs are to be enforced. */
-export const NO_AUTHORIZER = 'none';
+const NO_AUTHORIZER = 'none';
+
+/** Turns `none` into the empty value, which means no authorizer in Kafka. That the key is set still shows the user's intent. */
+export const withoutWaivedAuthorizer = (
+  settings: ReadonlyMap<string, string>,
+): ReadonlyMap<string, string> =>
+  settings.get(AUTHORIZER)?.toLowerCase() === NO_AUTHORIZER
+    ? new Map(settings).set(AUTHORIZER, '')
+    : settings;
 
 export interface ProtectionInput {
   /** Parsed, without defaults. */

@@ -64,6 +64,10 @@ export function isFixedSecurityKey(name: string): boolean {
 export const isLoginKey = (name: string): boolean =>
   /^sasl\.login\./.test(baseKeyOfListenerKey(name) ?? name);
 
+/** Every listener and link with TLS needs one. */
+export const hasKeyStore = (settings: ReadonlyMap<string, string>): boolean =>
+  [...settings].some(([name, text]) => /ssl\.keystore\.(?:location|key)$/.test(name) && text.trim() !== '');
+
 /** Returns a message for each kind of security setting that is set but not supported. */
 export function unsupportedSecuritySettings(
   settings: ReadonlyMap<string, string>,

@@ -3,18 +3,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { descriptorsPerBroker } from '../../../storage';
-import {
-  type BrokerConfig,
-  brokerKeys,
-  DEFAULT_ADMIN_PORT,
-  loadBrokerConfig,
-} from '../../config/broker-config';
+import { type BrokerConfig, brokerKeys, loadBrokerConfig } from '../../config/broker-config';
 import type { Environment } from '../../config/environment/environment';
 import { listElements } from '../../config/keys';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
 import { clientListener, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
 import { isForeignKey } from '../../config/served-keys';
+import { DEFAULT_ADMIN_PORT } from '../../config/setting-layers';
 import { nodeMemoryPlan } from '../../host/node/heap';
 import {
   DEFAULT_DIRECTORY,

@@ -1,6 +1,5 @@
 /** `pyralog registry` and `pyralog rest-proxy`, and `pyralog start --env` with the variables of their images. */
 import { readFileSync } from 'node:fs';
-import { DEFAULT_ADMIN_PORT } from '../../config/broker-config';
 import {
   detectService,
   javaOptionsOf,
@@ -11,6 +10,7 @@ import {
 import { javaProperty } from '../../config/java-options';
 import { namedHost } from '../../config/listeners';
 import { readProperties } from '../../config/properties';
+import { DEFAULT_ADMIN_PORT } from '../../config/setting-layers';
 import { fillVariables } from '../../config/variables';
 import type { SettingsInput } from '../../services/standalone/common/settings';
 import type { Logger } from '../../telemetry/logger';
