@@ -270,6 +270,8 @@ describe('in a cluster', () => {
   test('an expired producer needs a retry only while the leader is new', async () => {
     await cluster.pass(SETTLED_MS);
     expect(await send(1, numbered(40, 10))).toBe('NONE');
+    // A transfer needs a target that has this batch too.
+    await cluster.pass(100);
     for (const [from, to] of [
       [1, 3],
       [3, 1],
