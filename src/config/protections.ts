@@ -5,7 +5,7 @@
 import { isAlwaysRefusedEmpty } from './empty-values';
 import { baseKeyOfListenerKey } from './listener-keys';
 import { overrideOf } from './listener-overrides';
-import { guessedProtocols, type ListenerConfig, parseListeners } from './listeners';
+import { guessedProtocols, type ParsedListeners, parseListeners } from './listeners';
 
 const AUTHORIZER = 'authorizer.class.name';
 const MAP = 'listener.security.protocol.map';
@@ -34,12 +34,12 @@ export interface ProtectionInput {
 export function protectionErrors(input: ProtectionInput): string[] {
   const { defaultValue, settings } = input;
   const value = (key: string): string | null => settings.get(key) ?? defaultValue(key);
-  const { controllerListeners, controllers, listeners, problems } = parseListeners(value);
+  const parsed = parseListeners(value);
+  const { controllers, listeners, problems } = parsed;
   // The errors in the listeners are reported instead.
   if (problems.length > 0) return [];
-  const own = [...listeners, ...controllerListeners];
   const hasSecurity =
-    [...own, ...controllers].some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT') ||
+    [...listeners, ...controllers].some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT') ||
     [...settings].some(([name, text]) => OF_TLS_OR_SASL.test(name) && text.trim() !== '');
   const empty = emptyProtections(input, hasSecurity);
   // An empty value is often the cause of the other errors.
@@ -49,7 +49,7 @@ export function protectionErrors(input: ProtectionInput): string[] {
       ({ name, securityProtocol }) =>
         `No security protocol defined for listener ${name}: ${MAP} omits it, although the settings ask for TLS or SASL. Add ${name} with the protocol that it needs, or ${name}:${securityProtocol} if that is intended.`,
     ),
-    ...unusedAuthentication(settings, own),
+    ...unusedAuthentication(settings, parsed),
     ...unusedAclSettings(settings),
   ];
 }
@@ -141,16 +141,22 @@ function emptyProtections(
 /** Authentication that no listener asks for, as when the protocol map is empty or names a listener twice. */
 function unusedAuthentication(
   settings: ReadonlyMap<string, string>,
-  listeners: readonly ListenerConfig[],
+  { controllerListeners, controllers, listeners }: ParsedListeners,
 ): string[] {
-  const protocols = new Map(listeners.map(({ name, securityProtocol }) => [name, securityProtocol]));
+  const protocols = new Map(
+    [...listeners, ...controllerListeners].map(({ name, securityProtocol }) => [name, securityProtocol]),
+  );
   // An HTTP port may use the users or the TLS settings of a listener that does not use them itself.
   const ofHttp = ['admin', 'registry', 'rest'].map((port) => settings.get(`${port}.security.protocol`) ?? '');
   const hasSasl = (own: string): boolean => [own, ...ofHttp].some((one) => one.startsWith('SASL_'));
   const hasTls = (...own: string[]): boolean => [...own, ...ofHttp].some((one) => one.endsWith('SSL'));
+  // Brokers and dedicated controllers often share their settings, of which each uses only some.
+  const mayUseTls =
+    listeners.length === 0 ||
+    hasTls(...[...listeners, ...controllers].map(({ securityProtocol }) => securityProtocol));
   const remedy = `Correct listeners or ${MAP}, or remove the setting if that is intended.`;
   return [...settings].flatMap(([name, text]) => {
-    if (name === 'ssl.client.auth' && text === 'required' && !hasTls(...protocols.values()))
+    if (name === 'ssl.client.auth' && text === 'required' && !mayUseTls)
       return `${name} has no effect: no listener uses TLS, so clients would need no certificate. ${remedy}`;
     const { key, listener = '' } = overrideOf(name, protocols.keys()) ?? {};
     const protocol = protocols.get(listener)!;

@@ -33,6 +33,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Turns the configuration that a test made for a node of Kafka into a properties file. See also `Fixtures`. */
 final class NodeSettings {
+    private static final String AUTHORIZER = "authorizer.class.name";
     private static final String JAAS_FILE = "java.security.auth.login.config";
     private static final String PRINCIPAL_BUILDER = "principal.builder.class";
     /** Below the ephemeral range. The JVM has a network namespace of its own, so they are free. */
@@ -102,6 +103,7 @@ final class NodeSettings {
         setScramUsers();
         setOAuth();
         append("super.users", ";", "User:" + Inspector.USER);
+        if (values.getProperty(AUTHORIZER, "").isEmpty()) values.put(AUTHORIZER, "none");
         // Many clusters share a busy machine.
         values.put("cluster.heartbeat.interval.ms", "250");
         values.put("cluster.silence.limit.ms", "8000");

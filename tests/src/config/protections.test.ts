@@ -74,6 +74,7 @@ test.each<Record<string, string>>([
   quorum('SSL', 'SSL:SSL,CONTROLLER:PLAINTEXT'),
   { listeners: 'PLAINTEXT://:9092,OUTSIDE://:9094', [MAP]: 'OUTSIDE:SASL_SSL' },
   CONTROLLER_ONLY,
+  { ...CONTROLLER_ONLY, [MAP]: 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT', 'ssl.client.auth': 'required' },
   { 'admin.host': '' },
   { 'super.users': 'User:a', 'allow.everyone.if.no.acl.found': 'true' },
   { 'super.users': 'User:a', 'authorizer.class.name': 'none' },
