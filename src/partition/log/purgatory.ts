@@ -204,6 +204,10 @@ export class FetchPark extends Deadline implements ExtensiblePark {
   }
 }
 
+/** The replica has handed over its leadership, and wakes its fetches when it knows the next leader. Earlier, clients would back off. */
+export const awaitsSuccessor = (partition: Pick<Partition, 'isHandingOver' | 'isLeader'>): boolean =>
+  partition.isHandingOver && !partition.isLeader;
+
 /**
  * See `Partitions.parkFetch`. A fetch that is due, or that would get an error, is woken before this returns.
  */
@@ -217,7 +221,7 @@ export function parkFetch(
   let hasNews = waitMs <= 0;
   for (const { partition, offset } of positions) {
     const refusal = readsFollowers === true ? partition.checkReplica(-1) : partition.checkLeader(-1);
-    hasNews ||= refusal !== ErrorCode.NONE;
+    hasNews ||= refusal !== ErrorCode.NONE && !awaitsSuccessor(partition);
     hasNews ||= offset < partition.startOffset || offset > partition.endOffset;
   }
   const park = new FetchPark(wheel, turns, isolation, sizeBytesMin, wake);

@@ -112,6 +112,30 @@ test('a Fetch with an old epoch gets FENCED_LEADER_EPOCH from the leader, and is
   }
 });
 
+test('a Fetch that arrives in the middle of a transfer is told the next leader', async () => {
+  const { leaderEpoch, leaderId: oldId } = cluster.broker(1).services.metadata.leadership(topicId, 0);
+  const leaderId = (oldId % 3) + 1;
+  const replica = cluster.broker(oldId).services.partitions.get(topicId, 0)!;
+  await cluster.pass(1_000);
+  const untilMs = cluster.world.scheduler.nowMs + 100;
+  for (const { machine } of cluster.running) machine.disk.faults.stuckUntilMs = untilMs;
+  cluster
+    .broker(oldId)
+    .services.metadata.electLeader({ topicId, index: 0, nodeId: leaderId, timeoutMs: 5_000 }, () => {});
+  await cluster.untilTrue(() => !replica.isLeader);
+  expect(replica.leaderId).toBe(-1);
+  const partitions = [
+    { partition: 0, fetchOffset: 0, partitionMaxBytes: 1, currentLeaderEpoch: leaderEpoch },
+  ];
+  const body = { maxWaitMs: 5_000, minBytes: 1, topics: [{ topicId, partitions }] };
+  const { responses } = await cluster.request(oldId, FetchRequest, FetchResponse, 16, body);
+  expect(responses[0]!.partitions[0]).toMatchObject({
+    errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
+    currentLeader: { leaderId },
+  });
+  expect(cluster.world.scheduler.nowMs).toBeLessThan(untilMs + 100);
+});
+
 async function fetchAll(viaId: number) {
   const partitions = PARTITIONS.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 }));
   const outdated = partitions.map((partition) => ({ ...partition, currentLeaderEpoch: 1 }));
