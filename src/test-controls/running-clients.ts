@@ -205,8 +205,11 @@ export class RunningClients {
   #producerRisks(): readonly string[] {
     const warnings = this.watch.links
       .live()
-      .filter(({ isOpen, restartRisk }) => isOpen && restartRisk !== null)
-      .map(({ client, restartRisk }) => `Producer ${client} ${restartRisk}`);
+      .filter(({ isOpen, isUnacknowledged }) => isOpen && isUnacknowledged)
+      .map(
+        ({ client }) =>
+          `Producer ${client} may lose its next records: with acks=0, it can write to the closed connection without an error`,
+      );
     const fresh = [...new Set(warnings)].filter((warning) => !this.#advised.has(warning));
     for (const warning of fresh) this.#advised.add(warning);
     return fresh;

@@ -13,14 +13,6 @@ const DORMANT_MS = 30 * 60_000;
 const NAMED_TOPICS_MAX = 10_000;
 const TOPIC_NAME_LENGTH_MAX = 249;
 
-/** What a restart does to some producers, and no broker can prevent. Each completes "Producer X …". */
-export const RestartRisk = {
-  unacknowledged:
-    'may lose its next records: with acks=0, it can write to the closed connection without an error',
-  staleCoordinator:
-    'may hang when it next sends offsets to a transaction: librdkafka can lose the group coordinator in a restart, unless metadata.recovery.strategy is none',
-} as const;
-
 /** The last Fetch request that named a partition. Times are on the monotonic clock. */
 export interface Reading {
   readonly topic: string;
@@ -35,7 +27,6 @@ export class Link {
   readonly client: string;
   /** The Java client gives each consumer its own id. */
   readonly isClientUnique: boolean;
-  readonly isLibrdkafka: boolean;
   /** The client is known to send all requests of a group member on one connection. */
   readonly hasOneGroupConnection: boolean;
   readonly nodeId: number;
@@ -47,8 +38,8 @@ export class Link {
   activeUntilMs = 0;
   /** The last one that it has used. */
   transactionalId: string | null = null;
-  /** One of `RestartRisk`. */
-  restartRisk: string | null = null;
+  /** It has produced with acks=0, and so may lose records in a restart. */
+  isUnacknowledged = false;
   /** Set if a control closed the connection, so that its client is expected back. */
   expectedUntilMs = 0;
   #activities: ClientActivities | null;
@@ -60,9 +51,8 @@ export class Link {
     this.#activities = broker.counters.clients;
     const software = connection.activity && this.#activities.open.get(connection.activity)?.software;
     this.isClientUnique = software?.name === 'apache-kafka-java';
-    this.isLibrdkafka = isLibrdkafka(software?.name);
     this.hasOneGroupConnection =
-      this.isClientUnique || this.isLibrdkafka || software?.name === 'kafka-python';
+      this.isClientUnique || isLibrdkafka(software?.name) || software?.name === 'kafka-python';
   }
 
   get isOpen(): boolean {

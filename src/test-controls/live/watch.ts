@@ -31,7 +31,7 @@ import { Consumers, type MemberRequest } from './consumers';
 import { InheritedSettings } from './inherited-settings';
 import { KeptTopics } from './kept-topics';
 import { LateStarts } from './late-starts';
-import { type Link, Links, RestartRisk } from './links';
+import { type Link, Links } from './links';
 import { type LiveGroup, Members } from './members';
 import type { Operations } from './operations';
 import { asRebalance } from './rejoin';
@@ -214,9 +214,7 @@ export class ClientWatch {
     const link = this.links.of(context);
     link.transactionalId =
       request.transactionalId ?? request.v3AndBelowTransactionalId ?? link.transactionalId;
-    if (request.acks === 0) link.restartRisk = RestartRisk.unacknowledged;
-    if (context.header.apiKey === Key.txnOffsetCommit && link.isLibrdkafka)
-      link.restartRisk = RestartRisk.staleCoordinator;
+    if (request.acks === 0) link.isUnacknowledged = true;
   }
 
   /** Returns the request to serve, in which stale positions are out of range. */

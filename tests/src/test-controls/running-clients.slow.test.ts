@@ -1,7 +1,5 @@
 // What the controls keep and remove. `npm run sim -- controls` covers random sequences, clusters and all group types.
 import {
-  ApiVersionsRequest,
-  ApiVersionsResponse,
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
   ErrorCode,
@@ -11,8 +9,6 @@ import {
   OffsetFetchResponse,
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
-  TxnOffsetCommitRequest,
-  TxnOffsetCommitResponse,
 } from '../../../protocol';
 import { CompressionCode } from '../../../protocol/batch';
 import { type Acl, createAcls, describeAcls } from '../../../src/client/admin/acls';
@@ -415,24 +411,6 @@ describe('without the option', () => {
     await waitUntil('the record', async () => (await logs()).orders![1] === 2);
     expect(await warningsOf('reset')).toEqual([expect.stringMatching(/^Producer "app".*acks=0/)]);
     expect(await warningsOf('reset')).toBeUndefined();
-  });
-
-  test('reset names a librdkafka producer that sends offsets to its transactions', async () => {
-    await start({});
-    for (const name of ['confluent-kafka-python', 'apache-kafka-java']) {
-      const connection = await connect(name).any();
-      await connection.send(
-        { request: ApiVersionsRequest, response: ApiVersionsResponse },
-        { clientSoftwareName: name, clientSoftwareVersion: '1' },
-      );
-      await connection.send(
-        { request: TxnOffsetCommitRequest, response: TxnOffsetCommitResponse },
-        { transactionalId: name, groupId: 'live', producerId: 0, producerEpoch: 0, topics: [] },
-      );
-    }
-    expect(await warningsOf('reset')).toEqual([
-      expect.stringMatching(/"confluent-kafka-python".*metadata.recovery.strategy/),
-    ]);
   });
 
   test('reset names a consumer that gives up when its position is rejected', async () => {

@@ -18,12 +18,12 @@ test('a client is named by its address and the first 256 characters of its id', 
 });
 
 test.each([
-  ['apache-kafka-java', true, false],
+  ['apache-kafka-java', true, true],
   ['librdkafka', false, true],
   ['', false, false],
-])('the software "%s" has unique ids: %s, and is librdkafka: %s', (software, ...expected) => {
-  const { isClientUnique, isLibrdkafka } = connections.open('a', { software });
-  expect([isClientUnique, isLibrdkafka]).toEqual(expected);
+])('the software "%s" has unique ids: %s, and one connection for its group: %s', (software, ...expected) => {
+  const { isClientUnique, hasOneGroupConnection } = connections.open('a', { software });
+  expect([isClientUnique, hasOneGroupConnection]).toEqual(expected);
 });
 
 test.each(['closeByClient', 'closeByBroker'] as const)('after %s, a client is not expected back', (close) => {

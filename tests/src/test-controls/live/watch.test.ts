@@ -6,7 +6,6 @@ import { withPromise } from '../../../../src/handlers/with-promise';
 import { CONSOLE_CLIENT_ID } from '../../../../src/telemetry/reports';
 import { SEED_CLIENT_ID } from '../../../../src/test-controls/common/control-client';
 import { Faults } from '../../../../src/test-controls/faults';
-import { RestartRisk } from '../../../../src/test-controls/live/links';
 import { RunningClients } from '../../../../src/test-controls/running-clients';
 import { Connections } from './connections';
 
@@ -81,18 +80,18 @@ test.each([
   },
 );
 
-test.each<[number, object, string | null, string | null]>([
-  [Key.produce, { transactionalId: 'a', acks: -1 }, 'a', null],
-  [Key.produce, { transactionalId: null, acks: 0 }, null, RestartRisk.unacknowledged],
-  [Key.addPartitionsToTxn, { v3AndBelowTransactionalId: 'a' }, 'a', null],
-  [Key.txnOffsetCommit, { transactionalId: 'a' }, 'a', RestartRisk.staleCoordinator],
+test.each<[number, object, string | null, boolean]>([
+  [Key.produce, { transactionalId: 'a', acks: -1 }, 'a', false],
+  [Key.produce, { transactionalId: null, acks: 0 }, null, true],
+  [Key.addPartitionsToTxn, { v3AndBelowTransactionalId: 'a' }, 'a', false],
+  [Key.txnOffsetCommit, { transactionalId: 'a' }, 'a', false],
 ])(
   'what API %d with %j shows of a producer outlasts its next request',
-  async (apiKey, body, transactionalId, restartRisk) => {
+  async (apiKey, body, transactionalId, isUnacknowledged) => {
     const { send, watch } = started();
     await send(apiKey, body);
     await send(Key.metadata, {});
-    expect(watch.links.live()).toMatchObject([{ transactionalId, restartRisk }]);
+    expect(watch.links.live()).toMatchObject([{ transactionalId, isUnacknowledged }]);
   },
 );
 
