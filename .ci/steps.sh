@@ -86,6 +86,7 @@ seeded nightly/rivals chaos-rivals 3000 suites 'npm run -s chaos -- rivals' '--t
 
 # It needs both cores: the clients have their default timeouts.
 step nightly/clients crowd 900 one 'npm run -s soak -- crowd --short'
+step nightly/clients restarts 1800 one 'npm run -s bench -- restarts --signals TERM,KILL'
 
 step nightly/services servers 600 one '.ci/servers'
 step nightly/tests workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && find .ci -maxdepth 2 -type f -exec shellcheck -x {} +'
