@@ -158,7 +158,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     logger: levels.named('security'),
     credentialOf: (mechanism, user) => parts.credentialOf(mechanism, user),
     scramUsers: () => parts.scramUsers,
-    isOutdated: () => parts.services.fitness.isOutdated,
+    isOutdated: () => parts.services.mayLackGrants(),
     tokenOf: (mechanism, id) => parts.services.tokens.loginOf(mechanism, id),
     linkRequirements: (listener) => linkRequirements(listener, config, parts.nodes, authorizer),
   });

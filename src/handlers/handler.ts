@@ -176,6 +176,8 @@ export interface BrokerServices {
   diskReport(): Promise<DiskReport | null>;
   readonly bottlenecks: Bottlenecks;
   readonly fitness: FitnessView;
+  /** This broker may lack users or ACLs that the cluster has acknowledged, so it must reject no client for good. */
+  mayLackGrants(): boolean;
   readonly security: ListenerSecurity;
   readonly quotas: ClientQuotas;
   readonly tokens: DelegationTokens;

@@ -51,6 +51,7 @@ export class ImageConfirmation implements DeletionGuard {
   start(): void {
     // A broker that starts has just received the controller's image.
     this.#checkedAtMs = this.#confirmedAtMs = this.#options.clock.nowMs();
+    this.#controllerChecks = CONTROLLER_CHECKS_MIN;
     this.#planCheck();
   }
 
@@ -62,6 +63,16 @@ export class ImageConfirmation implements DeletionGuard {
   get isConfirmed(): boolean {
     const { clock, dispute, lag } = this.#options;
     return clock.nowMs() - this.#confirmedAtMs <= AGE_MS_MAX && !lag.isBehind && !dispute.isSuspected;
+  }
+
+  /**
+   * Stricter than `isConfirmed` about links: the contact exists now, and has lasted long enough for missed changes to arrive.
+   * Changes of users and ACLs are not reported.
+   */
+  get isInContact(): boolean {
+    if (this.#wasPaused) return false;
+    if (this.#controllerChecks >= CONTROLLER_CHECKS_MIN && this.#reachesController) return true;
+    return this.#brokersChecks >= BROKERS_CHECKS_MIN && this.#missingBrokerIds.length === 0;
   }
 
   get mayDelete(): boolean {

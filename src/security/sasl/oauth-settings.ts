@@ -73,16 +73,15 @@ export function requireBuiltIn(value: OAuthOptions['value'], key: string, classe
 function startKeySource(options: OAuthOptions): KeySource {
   const { host, logger, value } = options;
   const text = value(URL_KEY)?.trim() ?? '';
-  const atLeast = (min: number, name: string): number => {
-    const key = `sasl.oauthbearer.jwks.endpoint.${name}`;
+  const atLeast = (min: number, key: string): number => {
     const ms = integerValue(value(key)!);
     if (ms >= min || /^file:/i.test(text)) return ms;
     throw new RefusedSettingError(`${key}=${ms}: expected at least ${min}`);
   };
   const intervals = {
-    refreshMs: atLeast(1, 'refresh.ms'),
-    retryMs: atLeast(0, 'retry.backoff.ms'),
-    retryMsMax: atLeast(0, 'retry.backoff.max.ms'),
+    refreshMs: atLeast(1, 'sasl.oauthbearer.jwks.endpoint.refresh.ms'),
+    retryMs: atLeast(0, 'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
+    retryMsMax: atLeast(0, 'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
   };
   try {
     const source = new KeySource({ ...locate(KEY_SET, options), ...intervals, host, logger });

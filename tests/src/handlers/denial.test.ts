@@ -139,7 +139,7 @@ test('a batch that was denied for a missed grant is not overtaken', async () => 
   await cluster.request(1, CreateAclsRequest, CreateAclsResponse, 2, { creations });
   expect(await produce(0)).toBe('NOT_LEADER_OR_FOLLOWER');
   cluster.world.network.heal();
-  await cluster.eventually(() => !cluster.broker(3).services.fitness.isOutdated);
+  await cluster.eventually(() => !cluster.broker(3).services.mayLackGrants());
   expect([await produce(1), await produce(0), await produce(1)]).toEqual([
     'NOT_ENOUGH_REPLICAS',
     'NONE',
