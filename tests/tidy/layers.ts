@@ -341,7 +341,17 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'test-controls',
   ],
   // The command lines of Kafka's own tools, over the same client.
-  'cli/kafka-tools': ['protocol', 'text', 'protocol/batch', 'config', 'metadata', 'client', 'cli/commands'],
+  // `kafka-storage` must format the directory that a start will use.
+  'cli/kafka-tools': [
+    'protocol',
+    'text',
+    'protocol/batch',
+    'config',
+    'metadata',
+    'client',
+    'data-dir',
+    'cli/commands',
+  ],
   index: ['embedded', 'cli/start'],
   main: ['version', 'text', 'cli/parse', 'cli/start', 'cli/commands', 'cli/kafka-tools'],
 };

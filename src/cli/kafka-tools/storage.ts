@@ -7,7 +7,7 @@ import { saltPassword } from '../../client/admin/passwords';
 import { randomOctets } from '../../client/random';
 import { firstUserText, parseFirstUser } from '../../config/first-users';
 import { parseProperties } from '../../config/properties';
-import { defaultDirectory, misreadDirectory } from '../../launch/default-directory';
+import { defaultDirectory, misreadDirectory } from '../../data-dir/default-directory';
 import { featureLookupParts, LATEST_VERSION } from './admin/feature-levels';
 import { featureSettings, quorumSettings } from './format-settings';
 import { JavaError, TerseError, traceText } from './java/errors';

@@ -15,11 +15,13 @@ import { nodeMemoryPlan } from '../../host/node/heap';
 import {
   DEFAULT_DIRECTORY,
   defaultDirectory,
+  hasClusterId,
+  hasIdentity,
+  hasKafkaData,
   isVolume,
   KAFKA_DIRECTORY,
   misreadDirectory,
-} from '../../launch/default-directory';
-import { hasClusterId, hasIdentity, hasKafkaData } from '../../launch/directory-contents';
+} from '../../launch/directory-contents';
 import { forLocalNodes, LOCAL_NODES_MAX, localNodeOverrides, ONE_COPY } from '../../launch/local-nodes';
 import { IN_MEMORY_DEFAULTS } from '../../launch/node-storage';
 import type { Logger } from '../../telemetry/logger';

@@ -1,8 +1,8 @@
-/** The data directory of a properties file: its default, and names that nobody can have meant. */
+/** The data directory of a properties file: its default, and names that its author cannot have meant. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listElements } from '../config/keys';
-import { hasIdentity, hasKafkaData } from './directory-contents';
+import { storeDirectory } from './location';
 
 export const DEFAULT_DIRECTORY = './data';
 /** Kafka's default, which the system may empty at any time. */
@@ -19,11 +19,9 @@ export const isVolume = (path: string): boolean =>
 
 /** For a file without `log.dirs`. Kafka's default applies only if it has data, was formatted, or is a volume. */
 export function defaultDirectory(own = DEFAULT_DIRECTORY, ofKafka = KAFKA_DIRECTORY): string {
-  if (hasIdentity(ofKafka)) return ofKafka;
-  if (hasIdentity(own)) return own;
-  return hasKafkaData(ofKafka) || existsSync(join(ofKafka, 'meta.properties')) || isVolume(ofKafka)
-    ? ofKafka
-    : own;
+  const used = [ofKafka, own].find((directory) => existsSync(join(storeDirectory(directory), 'identity')));
+  // Kafka writes this file before any data.
+  return used ?? (existsSync(join(ofKafka, 'meta.properties')) || isVolume(ofKafka) ? ofKafka : own);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { defaultDirectory, misreadDirectory } from '../../../src/launch/default-directory';
+import { defaultDirectory, misreadDirectory } from '../../../src/data-dir/default-directory';
 
 let root: string;
 beforeEach(() => {
@@ -9,16 +9,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-const SEGMENT = 'tmp/orders-0/00000000000000000000.log';
-
 test.each([
   [[], 'own'],
   [['tmp/unrelated'], 'own'],
   [['tmp/identity'], 'tmp'],
   [['tmp/identity', 'own/identity'], 'tmp'],
   [['tmp/meta.properties'], 'tmp'],
-  [[SEGMENT], 'tmp'],
-  [[SEGMENT, 'tmp/meta.properties', 'own/identity'], 'own'],
+  [['tmp/__cluster_metadata-1/pyralog/identity', 'own/identity'], 'tmp'],
+  [['tmp/meta.properties', 'own/identity'], 'own'],
 ])('with the files %j, a file without log.dirs uses %s', (files, expected) => {
   for (const file of files) {
     mkdirSync(dirname(join(root, file)), { recursive: true });
@@ -35,7 +33,7 @@ test.each([
   ['/data # the volume, mounted', 'comment'],
   ['"/data"\t#volume', 'comment'],
   ['/data // the volume', 'comment'],
-  ["/home/o'neil/my data#1", undefined],
+  ["/srv/o'neil/my data#1", undefined],
   ['//server/share', undefined],
 ])('log.dirs=%s is refused for its %s', (value, cause) => {
   expect(misreadDirectory('log.dirs', value)?.match(/: the (\w+) would/)?.[1]).toBe(cause);
