@@ -4,13 +4,6 @@ import { dirname, join } from 'node:path';
 import { decodeIdentity, type JoinedCluster, nodeDisk, readJoinedCluster } from '../../storage';
 import { storeDirectory } from '../data-dir/location';
 
-export {
-  DEFAULT_DIRECTORY,
-  defaultDirectory,
-  isVolume,
-  KAFKA_DIRECTORY,
-  misreadDirectory,
-} from '../data-dir/default-directory';
 export { storeDirectory };
 
 /** The data directory of one broker. */

@@ -304,6 +304,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // A broker in a process of its own.
   'cli/start': [
     'storage',
+    'data-dir',
     'cli/parse',
     'demo',
     'protocol/batch',

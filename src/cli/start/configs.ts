@@ -11,17 +11,15 @@ import { clientListener, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
 import { isForeignKey } from '../../config/served-keys';
 import { DEFAULT_ADMIN_PORT } from '../../config/setting-layers';
-import { nodeMemoryPlan } from '../../host/node/heap';
 import {
   DEFAULT_DIRECTORY,
   defaultDirectory,
-  hasClusterId,
-  hasIdentity,
-  hasKafkaData,
   isVolume,
   KAFKA_DIRECTORY,
   misreadDirectory,
-} from '../../launch/directory-contents';
+} from '../../data-dir/default-directory';
+import { nodeMemoryPlan } from '../../host/node/heap';
+import { hasClusterId, hasIdentity, hasKafkaData } from '../../launch/directory-contents';
 import { forLocalNodes, LOCAL_NODES_MAX, localNodeOverrides, ONE_COPY } from '../../launch/local-nodes';
 import { IN_MEMORY_DEFAULTS } from '../../launch/node-storage';
 import type { Logger } from '../../telemetry/logger';

@@ -5,7 +5,8 @@ import { networkInterfaces } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { withDefaultAddresses } from '../../config/environment/addresses';
 import { dialects, type Environment, isDialect, readEnvironment } from '../../config/environment/environment';
-import { isVolume, namesIn, storeDirectory } from '../../launch/directory-contents';
+import { isVolume } from '../../data-dir/default-directory';
+import { namesIn, storeDirectory } from '../../launch/directory-contents';
 import type { Logger } from '../../telemetry/logger';
 import { type StartArguments, UsageError } from './arguments';
 
