@@ -67,6 +67,9 @@ async function asksForAuthorizer(): Promise<void> {
   for (const values of [ownUsers(false), ownUsers(true, { 'authorizer.class.name': 'a' }), secured()])
     assert.doesNotMatch(await render(values), warning);
   assert.match(await render(secured()), /authorizer.class.name=/);
+  // A broker refuses super users without an authorizer.
+  const withoutAcls = { ...secured(), sasl: { ...secured().sasl, authorizer: false, users: undefined } };
+  assert.doesNotMatch(await render(withoutAcls), /super.users=/);
 }
 
 async function rejectsLostSettings(): Promise<void> {

@@ -144,7 +144,9 @@ export function guessedProtocols(
     .filter(([name, protocol]) => protocol !== 'PLAINTEXT' && protocol !== name)
     .filter(([name]) => name !== interBrokerName && !all.some((listener) => listener.name === name));
   // A node that is only a controller has no other listener that would show the intent.
-  const hasCredentials = hasKeyStore(settings) || Boolean(settings.get('sasl.mechanism.controller.protocol'));
+  const hasCredentials =
+    (hasKeyStore(settings) && value('cluster.tls.optional') !== 'true') ||
+    Boolean(settings.get('sasl.mechanism.controller.protocol'));
   const isSecured =
     unused.length > 0 ||
     hasCredentials ||

@@ -150,8 +150,9 @@ function unusedAuthentication(
   const ofHttp = ['admin', 'registry', 'rest'].map((port) => settings.get(`${port}.security.protocol`) ?? '');
   const hasSasl = (own: string): boolean => [own, ...ofHttp].some((one) => one.startsWith('SASL_'));
   const hasTls = (...own: string[]): boolean => [...own, ...ofHttp].some((one) => one.endsWith('SSL'));
-  // Brokers and dedicated controllers often share their settings, of which each uses only some.
   const mayUseTls =
+    settings.get('cluster.tls.optional') === 'true' ||
+    // Brokers and dedicated controllers often share their settings, of which each uses only some.
     listeners.length === 0 ||
     hasTls(...[...listeners, ...controllers].map(({ securityProtocol }) => securityProtocol));
   const remedy = `Correct listeners or ${MAP}, or remove the setting if that is intended.`;

@@ -33,6 +33,8 @@ export class AdminListenError extends Error {
 
 export const portOf = (server: Server): number => (server.address() as { readonly port: number }).port;
 
+const PORT_ATTEMPTS = 5;
+
 /**
  * Opens a server on each address of the host, all with the same port: `localhost` may have one for IPv4 and
  * one for IPv6. An address that this machine lacks is skipped if another one can be bound.
@@ -43,6 +45,7 @@ export async function listenAtAll(
   at: Address,
   create: () => Server,
   portName = 'admin',
+  attempt = 1,
 ): Promise<readonly Server[]> {
   const failed = (error: NodeJS.ErrnoException): NodeJS.ErrnoException =>
     isBug(error) ? error : new AdminListenError(error.code!, at, error.message, portName);
@@ -58,6 +61,9 @@ export async function listenAtAll(
       missing = failed(error as NodeJS.ErrnoException);
       if (missing.code === 'EADDRNOTAVAIL' || missing.code === 'EAFNOSUPPORT') continue;
       for (const server of servers) server.close();
+      // The free port of one address may be in use at the next.
+      if (at.port === 0 && missing.code === 'EADDRINUSE' && attempt < PORT_ATTEMPTS)
+        return listenAtAll(at, create, portName, attempt + 1);
       throw missing;
     }
   }

@@ -239,7 +239,7 @@ describe('--processes', () => {
     const first = start('taken', port, '--admin-port', '-1');
     expect(await first.exit).toBe(1);
     taken.close();
-    expect(first.lines).toContain(`Port in use: cannot listen on *:${port + 2} (PLAINTEXT)`);
+    expect(first.lines).toContain(`Port in use: cannot listen on localhost:${port + 2} (PLAINTEXT)`);
     expect(first.lines).toContain('Node 2 exited with code 1 before it was ready');
   });
 
@@ -486,7 +486,7 @@ test('an explicit admin port that is in use ends the start', async () => {
   const response = await fetch(`http://localhost:${taken}/readyz`);
   expect([response.status, await response.text()]).toEqual([200, 'ready\n']);
   const second = ['start', '--port', '0', '--data-dir', join(work, 'admin2'), '--admin-port', taken];
-  expect(await failure(...second)).toContain(`Port in use: cannot listen on *:${taken} (admin)`);
+  expect(await failure(...second)).toContain(`Port in use: cannot listen on localhost:${taken} (admin)`);
   broker.child.kill('SIGTERM');
   expect(await broker.exit).toBe(0);
 });
@@ -508,7 +508,7 @@ test('without a properties file the default admin port is used if it is free, wi
   for (const each of [plain, other])
     await each.waitUntil('a line about the admin port', () => told(each).length > 0);
   expect(told(plain).concat(told(other)).sort().at(-1)).toBe(
-    'Port in use: cannot listen on *:9644 (admin); the admin port is off. Choose another with --admin-port N.',
+    'Port in use: cannot listen on localhost:9644 (admin); the admin port is off. Choose another with --admin-port N.',
   );
   for (const { child, exit } of [plain, other]) {
     child.kill('SIGTERM');

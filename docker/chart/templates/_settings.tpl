@@ -100,7 +100,7 @@ http.security.listener: CLIENT
 {{- if .Values.secretConfig }}{{ $providers = append $providers "env" }}{{ end -}}
 {{- if or .Values.tls.secretName .Values.sasl.existingSecret }}{{ $providers = append $providers "mounted" }}{{ end -}}
 {{- with compact $providers }}{{ $_ := set $settings "config.providers" (uniq . | join ",") }}{{ end -}}
-{{- if .Values.sasl.existingSecret -}}
+{{- if and .Values.sasl.existingSecret (hasKey $settings "authorizer.class.name") -}}
   {{- $_ := set $settings "super.users" (list "User:admin" "User:broker" (get $settings "super.users") | compact | join ";") -}}
 {{- end -}}
 {{- range $key, $value := $settings }}

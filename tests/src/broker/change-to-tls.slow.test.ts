@@ -50,7 +50,7 @@ test('no write fails while brokers restart with other links', async () => {
         'cluster.tls.optional': String(isOptional),
         'ssl.keystore.location': certificatePath('broker'),
         'ssl.truststore.location': certificatePath('ca'),
-        'ssl.client.auth': 'required',
+        'ssl.client.auth': isOptional || protocol === 'SSL' ? 'required' : 'none',
         'journal.file.bytes': '1048576',
       }),
       logger: lineLogger(lines),

@@ -75,6 +75,13 @@ test.each<Record<string, string>>([
   { listeners: 'PLAINTEXT://:9092,OUTSIDE://:9094', [MAP]: 'OUTSIDE:SASL_SSL' },
   CONTROLLER_ONLY,
   { ...CONTROLLER_ONLY, [MAP]: 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT', 'ssl.client.auth': 'required' },
+  // The first step of turning on TLS on the existing port.
+  {
+    ...quorum('PLAINTEXT'),
+    'ssl.keystore.location': '/own.pem',
+    'ssl.client.auth': 'required',
+    'cluster.tls.optional': 'true',
+  },
   { 'admin.host': '' },
   { 'super.users': 'User:a', 'allow.everyone.if.no.acl.found': 'true' },
   { 'super.users': 'User:a', 'authorizer.class.name': 'none' },
