@@ -30,10 +30,9 @@ export interface Sender {
 interface Queued {
   readonly request: ForwardedRequest<(typeof ProduceRequest)['fields'], (typeof ProduceResponse)['fields']>;
   readonly listener: AppendListener;
-  /** It is not sent again after this time. */
-  readonly deadlineMs: number;
+  readonly queuedMs: number;
   /** The client gets this if no leader takes the batch. */
-  rejection: AppendOutcome;
+  readonly rejection: AppendOutcome;
 }
 
 /** The unfinished batches of one partition. From oldest to newest they are rejected, sent, or waiting. */
@@ -50,6 +49,8 @@ interface Lane extends PartitionName {
 
 /** How long a batch looks for a leader. That is many elections, and a tenth of a client's request timeout. */
 export const SEARCH_MS_MAX = 3_000;
+/** How long a batch waits for the one before it in its sequence. */
+const EARLY_MS_MAX = 1_000;
 export const RETRY_MS = 10;
 /** The leader applies the request's timeout itself, and its response needs time to arrive. */
 const RESPONSE_MARGIN_MS = 1_000;
@@ -66,6 +67,9 @@ const OF_FOLLOWER: ReadonlySet<number> = new Set([
 /** NOT_ENOUGH_REPLICAS also stands for a transaction coordinator that is moving. */
 export const passesWithMove = (errorCode: number): boolean =>
   errorCode === ErrorCode.NOT_ENOUGH_REPLICAS || OF_FOLLOWER.has(errorCode);
+
+/** After a refresh of its metadata, a client sends directly to the leader, while an earlier batch is still being forwarded. */
+const mayBeEarly = (errorCode: number): boolean => errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
 
 const keyOf = ({ index, topicId }: PartitionName): string => `${topicId} ${index}`;
 
@@ -100,7 +104,7 @@ export class Forwarder {
         const isLedElsewhere =
           errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER ||
           (OF_FOLLOWER.has(errorCode) && partition.leaderId !== this.#options.nodeId);
-        if (!isLedElsewhere) return listener.done(outcome);
+        if (!isLedElsewhere && !mayBeEarly(errorCode)) return listener.done(outcome);
         const records = withHeader(request.records, header);
         this.#enqueue(partition, { ...request, records }, sender, listener, outcome);
       },
@@ -139,8 +143,7 @@ export class Forwarder {
       body: { transactionalId, acks: acks || 1, timeoutMs, topicData },
       timeoutMs: timeoutMs + RESPONSE_MARGIN_MS,
     };
-    const deadlineMs = this.#options.clock.nowMs() + Math.min(timeoutMs, SEARCH_MS_MAX);
-    lane.waiting.push({ request, listener, deadlineMs, rejection });
+    lane.waiting.push({ request, listener, queuedMs: this.#options.clock.nowMs(), rejection });
     this.#proceed(lane);
   }
 
@@ -171,10 +174,9 @@ export class Forwarder {
       lane.sentCount--;
       const outcome = response === null ? NOT_LEADER : outcomeOf(response);
       const { errorCode } = outcome;
-      const isOvertaking = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && lane.rejected.length > 0;
       lane.isConfirmed = errorCode === ErrorCode.NONE;
-      if (passesWithMove(errorCode)) queued.rejection = outcome;
-      if (passesWithMove(errorCode) || isOvertaking) lane.rejected.push(queued);
+      if (passesWithMove(errorCode) || mayBeEarly(errorCode))
+        lane.rejected.push({ ...queued, rejection: outcome });
       else queued.listener.done(outcome);
       this.#proceed(lane);
     });
@@ -186,7 +188,7 @@ export class Forwarder {
     clock.after(RETRY_MS, () => {
       const all = [...lane.rejected.splice(0), ...lane.waiting.splice(0)];
       // The later batches fail with the first one, so that none overtakes it.
-      if (clock.nowMs() < all[0]!.deadlineMs) for (const queued of all) lane.waiting.push(queued);
+      if (clock.nowMs() < deadlineOf(all[0]!)) for (const queued of all) lane.waiting.push(queued);
       else for (const { listener, rejection } of all) listener.done(rejection);
       lane.isPaused = false;
       this.#proceed(lane);
@@ -210,6 +212,13 @@ export class Forwarder {
     tunnels.add(tunnel);
     return tunnel;
   }
+}
+
+function deadlineOf({ queuedMs, rejection, request }: Queued): number {
+  return (
+    queuedMs +
+    Math.min(request.body.timeoutMs, mayBeEarly(rejection.errorCode) ? EARLY_MS_MAX : SEARCH_MS_MAX)
+  );
 }
 
 function outcomeOf({ responses }: ProduceResponse): AppendOutcome {

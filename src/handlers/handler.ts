@@ -100,6 +100,9 @@ export interface OldProducer {
   /** Of its last request. */
   clientId: string | null;
   requestedMs: number;
+  expectsResponses: boolean;
+  /** It has sent several idempotent records at once. KafkaJS then queues further requests where no broker can see them. */
+  mayQueue: boolean;
   /** This broker is stopping, and the next request must fail, so that the client refreshes its metadata. */
   mustLeave: boolean;
 }
@@ -118,6 +121,8 @@ export interface OldProducers {
   ): Handled<InputOf<typeof ProduceResponse>>;
   /** Makes the other brokers delay their responses, so that clients which await their sends stop sending. */
   holdElsewhere(isOn: boolean): void;
+  /** Whether Metadata must list a broker that is stopping. KafkaJS would disconnect from it, and fail its queued requests. */
+  keepsListed(nodeId: number, context: RequestContext): boolean;
   close(): void;
 }
 

@@ -19,7 +19,7 @@ import type {
   ProduceHandler,
   RequestContext,
 } from './handler';
-import { SETTLED_MS } from './rejected-batches';
+import { SETTLED_MS, sequencedBatch } from './rejected-batches';
 import type { OpenTunnel, RequestTunnel } from './request-tunnel';
 import { currentStateOf } from './topics';
 import { handledLater, withPromise } from './with-promise';
@@ -43,7 +43,13 @@ export const isOldProduce = (apiVersion: number): boolean => apiVersion <= 7 && 
 const HOLD_MS_MAX = 1_000;
 /** Covers a whole hold. */
 const WRITING_MS = 2 * HOLD_MS_MAX;
-const CALL_TIMEOUT_MS = 200;
+const CALL_TIMEOUT_MS = 1_000;
+/** The last one of KafkaJS. */
+const METADATA_VERSION_MAX = 6;
+
+/** KafkaJS does not name its software. A tunnel is left out so that no request is forwarded twice. */
+const mayBeKafkaJs = ({ client, listenerName }: ConnectionInfo): boolean =>
+  !client?.software && listenerName !== IN_PROCESS_LISTENER;
 
 export class ClusterOldProducers implements OldProducers {
   readonly #services: () => BrokerServices;
@@ -70,8 +76,7 @@ export class ClusterOldProducers implements OldProducers {
   }
 
   note({ broker, connection, header }: RequestContext): OldProducer | null {
-    // KafkaJS does not name its software. A tunnel is left out so that no request is forwarded twice.
-    if (connection.client?.software || connection.listenerName === IN_PROCESS_LISTENER) return null;
+    if (!mayBeKafkaJs(connection)) return null;
     connection.oldProducer ??= this.#newProducer(connection);
     connection.oldProducer.clientId = header.clientId;
     connection.oldProducer.requestedMs = broker.host.monotonic.nowMs();
@@ -80,7 +85,10 @@ export class ClusterOldProducers implements OldProducers {
 
   handle(request: ProduceRequest, context: RequestContext, produce: ProduceHandler): Handled<Response> {
     const producer = this.note(context);
-    if (producer === null || request.acks === 0) return produce.handle(request, context);
+    if (producer === null) return produce.handle(request, context);
+    producer.expectsResponses = request.acks !== 0;
+    producer.mayQueue ||= idempotentCountOf(request) > 1;
+    if (request.acks === 0) return produce.handle(request, context);
     if (producer.mustLeave) {
       producer.mustLeave = false;
       return this.#fail(request, context, produce);
@@ -94,6 +102,11 @@ export class ClusterOldProducers implements OldProducers {
   holdElsewhere(isOn: boolean): void {
     const send = holdNotice.prepare(this.#peers, isOn ? HOLD_MS_MAX : 0);
     for (const { identity } of this.#peers.peers()) send(identity.nodeId);
+  }
+
+  keepsListed(nodeId: number, { broker, connection, header }: RequestContext): boolean {
+    if (header.apiVersion > METADATA_VERSION_MAX || !mayBeKafkaJs(connection)) return false;
+    return broker.fitness.reasonOf(nodeId) === 'stopping' && this.#peers.peer(nodeId)?.isHeard === true;
   }
 
   close(): void {
@@ -115,7 +128,14 @@ export class ClusterOldProducers implements OldProducers {
         }),
       tunnels: this.#tunnels,
     });
-    return { forwarder, clientId: null, requestedMs: 0, mustLeave: false };
+    return {
+      forwarder,
+      clientId: null,
+      requestedMs: 0,
+      expectsResponses: true,
+      mayQueue: false,
+      mustLeave: false,
+    };
   }
 
   /** Some clients refresh their leaders only after an error, and would otherwise take the detour for good. */
@@ -180,6 +200,13 @@ export class ClusterOldProducers implements OldProducers {
       this.#holds.set(nodeId, this.#services().host.monotonic.after(Math.min(holdMs, HOLD_MS_MAX), release));
     } else if (this.#holds.size === 0) for (const release of this.#heldResponses.splice(0)) release();
   }
+}
+
+function idempotentCountOf({ acks, topicData }: ProduceRequest): number {
+  let count = 0;
+  for (const topic of topicData)
+    for (const data of topic.partitionData) count += sequencedBatch(acks, topic, data)?.recordCount ?? 0;
+  return count;
 }
 
 /** Replaces the response when it is ready. The connection's next request does not wait for the replacement. */

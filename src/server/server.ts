@@ -12,6 +12,7 @@ import { type Caller, thisBroker } from '../security/principal';
 import { Admission } from './admission';
 import type { Connection } from './connection';
 import { ConnectionGate, type GateContext } from './connection-gate';
+import { dismissOldProducers } from './dismissal';
 import { dispatcher } from './dispatch';
 import { FramesInFlight } from './frames-in-flight';
 import { errorText } from './log-text';
@@ -51,7 +52,7 @@ export interface Server {
   connect(stream: Stream, caller: Caller): StreamHandler | null;
   /**
    * Stops accepting connections, responds to the requests that were read, and closes. After `graceMs` all
-   * remaining connections are closed.
+   * remaining connections are closed. That time begins when the old producers have left for other brokers.
    */
   stop(graceMs: number): Promise<void>;
 }
@@ -90,6 +91,7 @@ class RunningServer implements Server {
   readonly #context: GateContext;
   readonly #config: BrokerConfig;
   readonly #security: BrokerServices['security'];
+  readonly #services: Pick<BrokerServices, 'fitness' | 'oldProducers'>;
   readonly #connections = new Set<Connection>();
   readonly #admission: Admission;
   /** In-process connections of the broker's own principal. */
@@ -104,6 +106,7 @@ class RunningServer implements Server {
     const { config, host, logger, counters, quotas, security } = services;
     this.#config = config;
     this.#security = security;
+    this.#services = services;
     counters.connections = this.#connections;
     this.#admission = new Admission(services, (gate) => this.#admit(gate));
     const incompleteSizeBytesMax = config.int('socket.incomplete.request.bytes');
@@ -306,6 +309,7 @@ class RunningServer implements Server {
     for (const listener of this.#listeners.splice(0)) listener.close(() => {});
     this.#admission.stop();
     for (const connection of [...this.#own]) connection.destroy();
+    await this.#dismissOldProducers(graceMs);
     if (this.#connections.size === 0) return;
     await new Promise<void>((resolve) => {
       const late = this.#context.host.monotonic.after(graceMs, () => {
@@ -315,19 +319,30 @@ class RunningServer implements Server {
         late.cancel();
         resolve();
       };
-      this.#endConnections(this.#context.host.monotonic.nowMs() + graceMs / 2);
+      this.#endConnections([...this.#connections], this.#context.host.monotonic.nowMs() + graceMs / 2);
     });
+  }
+
+  /** The other clients do not wait for that. */
+  async #dismissOldProducers(graceMs: number): Promise<void> {
+    const { fitness, oldProducers } = this.#services;
+    const producers = [...this.#connections].filter(({ info }) => info.oldProducer);
+    if (producers.length === 0 || fitness.fitBrokerId < 0) return;
+    const { monotonic } = this.#context.host;
+    const others = [...this.#connections].filter(({ info }) => !info.oldProducer);
+    this.#endConnections(others, monotonic.nowMs() + graceMs / 2);
+    await dismissOldProducers(producers, oldProducers!, monotonic);
   }
 
   /**
    * Idle connections stay open until the running fetches are answered, or until `latestMs`. A KafkaJS consumer can hang
    * for good if it loses the connection of its heartbeats, and then gets a Fetch response from the same broker.
    */
-  #endConnections(latestMs: number): void {
+  #endConnections(connections: readonly Connection[], latestMs: number): void {
     const { monotonic } = this.#context.host;
-    const waits = monotonic.nowMs() < latestMs && [...this.#connections].some(({ owesFetch }) => owesFetch);
-    for (const connection of this.#connections) if (!waits || !connection.isIdle) connection.end();
-    if (waits) monotonic.after(1, () => this.#endConnections(latestMs));
+    const waits = monotonic.nowMs() < latestMs && connections.some(({ owesFetch }) => owesFetch);
+    for (const connection of connections) if (!waits || !connection.isIdle) connection.end();
+    if (waits) monotonic.after(1, () => this.#endConnections(connections, latestMs));
   }
 }
 

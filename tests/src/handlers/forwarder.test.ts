@@ -60,11 +60,20 @@ test("the leader's result reaches the client", async () => {
   for (const [text, sequence] of [
     ['a', 0],
     ['a', 0],
-    ['b', 5],
-    ['c', 1],
+    ['b', 1],
+    ['c', 5],
   ] as const)
     producer.send(text, { producer: `7/0/${sequence}` });
-  expect(await producer.results()).toEqual([0, 0, 'OUT_OF_ORDER_SEQUENCE_NUMBER', 1]);
+  expect(await producer.results()).toEqual([0, 0, 1, 'OUT_OF_ORDER_SEQUENCE_NUMBER']);
+});
+
+test('a batch that is sent directly waits for an earlier one that is being forwarded', async () => {
+  const cluster = await start();
+  const [direct, forwarded] = [await OldProducer.connect(cluster, 1), await OldProducer.connect(cluster, 2)];
+  await direct.write('a', { producer: '7/0/0' });
+  direct.send('c', { producer: '7/0/2' });
+  await cluster.pass(100);
+  expect([await forwarded.write('b', { producer: '7/0/1' }), ...(await direct.results())]).toEqual([1, 2]);
 });
 
 test.each([1, 2, 3, 4])(

@@ -1,0 +1,134 @@
+import { MetadataRequest, MetadataResponse } from '../../../protocol';
+import { DISMISSAL_MS_MAX } from '../../../src/server/dismissal';
+import { MovingCluster } from '../../support/moving-cluster';
+import { OldProducer } from '../../support/old-producer';
+
+const NOT_LEADER = 'NOT_LEADER_OR_FOLLOWER';
+
+/** A producer's connections to broker 1, which leads `t-0` and is about to stop, and to broker 2, which leads `t-1`. */
+async function start() {
+  const assignments = [
+    [1, 2, 3],
+    [2, 3, 1],
+  ];
+  const cluster = await MovingCluster.with(assignments, { nodeIds: [1, 2, 3] });
+  await cluster.pass(500);
+  cluster.world.network.faults.delayMs = 2;
+  return {
+    cluster,
+    first: await OldProducer.connect(cluster, 1),
+    second: await OldProducer.connect(cluster, 2),
+  };
+}
+
+/** Stops broker 1 while `step` is repeated, until that returns false. Returns the texts of all steps. */
+async function stopDuring(
+  cluster: MovingCluster,
+  step: (text: string) => Promise<boolean>,
+): Promise<string[]> {
+  const texts = ['first'];
+  await step('first');
+  void cluster.broker(1).stop();
+  do texts.push(`r${texts.length}`);
+  while (await step(texts.at(-1)!));
+  await cluster.stop(1);
+  return texts;
+}
+
+test('a client that awaits its sends to two brokers finds the connection closed between two of them', async () => {
+  const { cluster, first, second } = await start();
+  const texts = await stopDuring(cluster, async (text) => {
+    first.send(text);
+    second.send(text, { index: 1 });
+    expect([...(await first.results()), ...(await second.results())]).not.toContain(NOT_LEADER);
+    return !first.client.isClosed;
+  });
+  expect(await cluster.read()).toBe(texts.join(' '));
+});
+
+test('a client that keeps writing only to the stopping broker gets one error, for records that are not stored', async () => {
+  const { cluster, first } = await start();
+  const texts = await stopDuring(cluster, async (text) => (await first.write(text)) !== NOT_LEADER);
+  expect(await cluster.read()).toBe(texts.slice(0, -1).join(' '));
+});
+
+test('a client that keeps writing to other brokers too gets one error, for records that are stored', async () => {
+  const { cluster, first, second } = await start();
+  const texts = await stopDuring(cluster, async (text) => {
+    second.send(text, { index: 1 });
+    return (await first.write(text)) !== NOT_LEADER;
+  });
+  expect(await cluster.read()).toBe(texts.join(' '));
+});
+
+test('a client that ignores the error does not prevent the stop', async () => {
+  const { cluster, first } = await start();
+  const { scheduler } = cluster.world;
+  const startMs = scheduler.nowMs;
+  await stopDuring(cluster, async (text) => {
+    first.send(text);
+    await cluster.pass(5);
+    return !first.client.isClosed;
+  });
+  expect(scheduler.nowMs - startMs).toBeLessThan(DISMISSAL_MS_MAX + 1_000);
+});
+
+test('a request that crosses the end of the stream is stored', async () => {
+  const { cluster, first } = await start();
+  await first.write('a');
+  await cluster.pass(1_000);
+  cluster.world.network.faults.delayMs = 30;
+  void cluster.broker(1).stop();
+  await cluster.untilTrue(() => cluster.broker(1).services.metadata.image.brokers.get(1)!.isFenced);
+  // The broker closes the connection about now, which the client learns 30 ms later.
+  await cluster.pass(60);
+  first.send('b');
+  await cluster.stop(1);
+  expect([first.client.frames.length, await cluster.read()]).toEqual([1, 'a b']);
+});
+
+test('the stopping broker stays in the Metadata of old clients until it is gone', async () => {
+  const { cluster, first } = await start();
+  const listed = async (version: number): Promise<number[]> => {
+    const { brokers } = await cluster.request(3, MetadataRequest, MetadataResponse, version, { topics: [] });
+    return brokers.map(({ nodeId }) => nodeId);
+  };
+  await stopDuring(cluster, async (text) => {
+    if ((await first.write(text)) !== NOT_LEADER) return true;
+    expect([await listed(6), await listed(7)]).toEqual([
+      [1, 2, 3],
+      [2, 3],
+    ]);
+    return false;
+  });
+  await cluster.pass(100);
+  expect(await listed(6)).toEqual([2, 3]);
+});
+
+test('a client that expects no responses loses nothing, and does not delay the stop', async () => {
+  const { cluster, first } = await start();
+  const { scheduler } = cluster.world;
+  const startMs = scheduler.nowMs;
+  const texts = await stopDuring(cluster, async (text) => {
+    first.send(text, { acks: 0 });
+    await cluster.pass(3);
+    return !first.client.isClosed;
+  });
+  expect(scheduler.nowMs - startMs).toBeLessThan(500);
+  expect(await cluster.read()).toBe(texts.join(' '));
+});
+
+test('newer clients of the other brokers are not delayed', async () => {
+  const { cluster, first } = await start();
+  const newer = await OldProducer.connect(cluster, 2, { version: 8 });
+  const { scheduler } = cluster.world;
+  let longestMs = 0;
+  await stopDuring(cluster, async (text) => {
+    first.send(text);
+    const startMs = scheduler.nowMs;
+    await newer.write(text, { index: 1 });
+    longestMs = Math.max(longestMs, scheduler.nowMs - startMs);
+    return !first.client.isClosed;
+  });
+  expect(longestMs).toBeLessThan(100);
+});
