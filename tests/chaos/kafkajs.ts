@@ -6,11 +6,10 @@
  *
  * Each event happens `--rounds` times, to each broker in turn. `--producers` selects the kinds whose names contain the text.
  * The run fails if planned work loses a record that `send()` has reported as written, or if a move between running brokers
- * duplicates one. These options only measure: `--program` runs another build's `pyralog.js`, `--from` upgrades from one
+ * duplicates one of an idempotent producer. These options only measure: `--program` runs another build's `pyralog.js`, `--from` upgrades from one
  * in the first restarts, and `--kafka` runs Apache Kafka, which has no rebalance.
  */
 import assert from 'node:assert/strict';
-import { setTimeout as pause } from 'node:timers/promises';
 import { latestTimestamp, listOffsets } from '../../src/client/admin/offsets';
 import type { Cluster } from '../../src/client/cluster';
 import { Reader } from '../../src/client/consume/reader';
@@ -38,8 +37,6 @@ const options = readOptions({
 
 const MOVES = ['return', 'reassignment', 'rebalance'];
 const PLANNED = ['stop', ...MOVES];
-/** KafkaJS retries after at most 360 ms. */
-const RETRY_MS = 400;
 const TIMEOUT_MS = 120_000;
 
 /** Runs a step of an event. Its name is the column in which the producers' results count. */
@@ -136,9 +133,17 @@ async function run(subject: Subject): Promise<void> {
   const step: Step = async (name, action) => {
     current = name;
     steps.add(name);
+    const before = applications.map(({ sends }) => sends.length);
+    const startMs = performance.now();
     await action();
+    const tookMs = performance.now() - startMs;
     await waitForSends();
-    await pause(RETRY_MS);
+    await Promise.all(applications.map((application) => application.settle()));
+    const slowest = applications
+      .flatMap(({ kind, sends }, at) => sends.slice(before[at]).map((send) => ({ ...send, kind })))
+      .reduce((one, other) => (other.tookMs > one.tookMs ? other : one));
+    const call = `${Math.round(slowest.tookMs)} ms (${slowest.kind.name}: ${slowest.error?.message ?? 'written'})`;
+    console.log(`  ${name} in ${Math.round(tookMs)} ms; the slowest call took ${call}`);
   };
   for (const event of eventsOf(subject, cluster, step))
     for (let round = 0; round < (options.rounds ?? NODE_IDS.length); round++)
@@ -150,7 +155,9 @@ async function run(subject: Subject): Promise<void> {
   if (options.program !== undefined || options.from !== undefined || options.kafka) return;
   const sends = applications.flatMap((application) => application.sends);
   assert.equal(tally(sends, counts, PLANNED).lost, 0, 'planned work has lost records');
-  assert.equal(tally(sends, counts, MOVES).duplicated, 0, 'a move has duplicated records');
+  // Without idempotence, an election on a busy machine can duplicate the records of any client.
+  const exact = applications.filter(({ kind }) => kind.guarantee !== 'plain').flatMap((one) => one.sends);
+  assert.equal(tally(exact, counts, MOVES).duplicated, 0, 'a move has duplicated idempotent records');
 }
 
 async function main(): Promise<void> {

@@ -34,13 +34,14 @@ const PACES: readonly Pace[] = [
   { name: 'overlapping records', recordCount: 1, loopCount: 4, pauseMs: 100, isAwaited: true },
   { name: 'timed records', recordCount: 1, loopCount: 1, pauseMs: 30, isAwaited: false },
 ];
+/** To save CPU time, they pause like the others except during a stop. */
 const UNPAUSED: readonly Pace[] = [
   { ...batches, name: 'unpaused batches', pauseMs: 0 },
   { ...batches, name: 'unpaused records', recordCount: 1, pauseMs: 0 },
   { ...batches, name: 'unpaused, one partition', recordCount: 1, pauseMs: 0, topic: NARROW_TOPIC },
 ];
 /** A timed loop skips its call while this many are unfinished. */
-const UNFINISHED_MAX = 50;
+const UNFINISHED_MAX = 8;
 
 function kindOf(pace: Pace, hasKeys: boolean, guarantee: Kind['guarantee']): Kind {
   return { name: `${pace.name}, ${hasKeys ? 'keys' : 'no keys'}, ${guarantee}`, pace, hasKeys, guarantee };
@@ -59,6 +60,7 @@ export interface Send {
   /** The event during which the call has ended. */
   readonly event: string;
   readonly error: Error | null;
+  readonly tookMs: number;
 }
 
 /** One KafkaJS producer, with its calls in progress. */
@@ -92,6 +94,11 @@ export class Application {
     this.#loops = Array.from({ length: kind.pace.loopCount }, () => this.#loop());
   }
 
+  /** Resolves when the calls that are in progress now have ended. */
+  async settle(): Promise<void> {
+    await Promise.all([...this.#instance.calls, ...this.#retiring]);
+  }
+
   async stop(): Promise<void> {
     this.#isStopping = true;
     await Promise.all(this.#loops);
@@ -118,7 +125,8 @@ export class Application {
         instance.calls.add(call);
         if (isAwaited) await call;
       }
-      if (pauseMs > 0) await pause(pauseMs * (0.5 + Math.random()));
+      const meanMs = pauseMs === 0 && this.#currentEvent() !== 'stop' ? batches.pauseMs : pauseMs;
+      if (meanMs > 0) await pause(meanMs * (0.5 + Math.random()));
     }
   }
 
@@ -127,12 +135,20 @@ export class Application {
       { length: this.kind.pace.recordCount },
       () => `${this.#id} ${this.#recordCount++}`,
     );
+    const startMs = performance.now();
+    const note = (error: Error | null): void =>
+      void this.sends.push({
+        values,
+        event: this.#currentEvent(),
+        error,
+        tookMs: performance.now() - startMs,
+      });
     try {
       await instance.connected;
       await this.#send(instance.producer, values);
-      this.sends.push({ values, event: this.#currentEvent(), error: null });
+      note(null);
     } catch (error) {
-      this.sends.push({ values, event: this.#currentEvent(), error: error as Error });
+      note(error as Error);
       if (instance !== this.#instance || this.#isStopping) return;
       this.#instance = this.#newInstance();
       // The next call reports a failure to connect.
