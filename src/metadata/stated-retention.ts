@@ -32,8 +32,11 @@ export interface RetentionStatement {
 }
 
 const PREFIX = 'retention-';
-/** The entry of a node that has registered with a statement. Without it, the node's earlier settings are unknown. */
-const KNOWN = 'known';
+/**
+ * The entry of a node that has registered with a statement. Without it, the node's earlier settings are unknown. It is a real
+ * broker key, because a backup omits unknown keys as possible secrets.
+ */
+const KNOWN = 'node.id';
 /** Stands for the Kafka cluster from which the data was imported. */
 export const IMPORT_SOURCE_ID = -1;
 
@@ -111,7 +114,7 @@ export function statementsAfter(
   const own = new Map([...(statements.get(nodeId) ?? []), ...stated]);
   statements.set(nodeId, own);
   if (own.has(KNOWN)) return statements;
-  own.set(KNOWN, 'true');
+  own.set(KNOWN, String(nodeId));
   const effective = new Map([
     ...keptRetention(statements, nodeId),
     ...stated,

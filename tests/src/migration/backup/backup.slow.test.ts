@@ -295,7 +295,7 @@ test('users and ACLs are restored, passwords in settings are not disclosed, and 
   for (const name of ['backup', 'again']) {
     const { acls, resources, users } = metadataOf(await readBackupManifest(path(name))).image;
     const settings = [...resources.values()].flatMap(({ configs }) => [...configs.keys()]);
-    expect([acls.size, [...users.keys()], settings]).toEqual([1, ['alice'], ['log.retention.ms']]);
+    expect([acls.size, [...users.keys()], settings]).toEqual([1, ['alice'], ['node.id', 'log.retention.ms']]);
   }
   const batchesOf = (topic: string) =>
     requestReport(cluster, 1, 'backup-batches', { topic, partition: 0, startOffset: 0, fromIndex: 0 });
