@@ -187,7 +187,10 @@ test.each(Array.from({ length: Number(process.env.SEEDS ?? 4) }, (_, at) => at +
         seed,
         nodeIds: NODE_IDS,
         config: {
-          listeners: `PLAINTEXT://:9092,SASL_PLAINTEXT://:${SASL_PORT}`,
+          listeners: `PLAINTEXT://:9092,SASL_PLAINTEXT://:${SASL_PORT},CONTROLLER://:9093`,
+          'controller.listener.names': 'CONTROLLER',
+          'listener.security.protocol.map':
+            'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
           'sasl.enabled.mechanisms': mechanism,
           'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
           'super.users': 'User:ANONYMOUS',

@@ -34,7 +34,10 @@ beforeEach(async () => {
     nodeIds: [1, 2, 3],
     config: {
       ...plainListener,
-      listeners: `PLAINTEXT://:9092,SASL_PLAINTEXT://:${SASL_PORT}`,
+      listeners: `PLAINTEXT://:9092,SASL_PLAINTEXT://:${SASL_PORT},CONTROLLER://:9093`,
+      'controller.listener.names': 'CONTROLLER',
+      'listener.security.protocol.map':
+        'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'super.users': 'User:ANONYMOUS',
     },

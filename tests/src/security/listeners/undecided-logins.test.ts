@@ -56,7 +56,10 @@ describe('a SCRAM user that broker 3 has missed', () => {
 
   beforeEach(async () => {
     const config = {
-      listeners: `PLAINTEXT://:9092,SASL_PLAINTEXT://:${SASL_PORT}`,
+      listeners: `PLAINTEXT://:9092,SASL_PLAINTEXT://:${SASL_PORT},CONTROLLER://:9093`,
+      'controller.listener.names': 'CONTROLLER',
+      'listener.security.protocol.map':
+        'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
       'sasl.enabled.mechanisms': mechanism,
     };
     cluster = new ClusterWorld({ config });
