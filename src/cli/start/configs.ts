@@ -7,7 +7,7 @@ import { type BrokerConfig, brokerKeys, loadBrokerConfig } from '../../config/br
 import type { Environment } from '../../config/environment/environment';
 import { listElements } from '../../config/keys';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
-import { clientListener, withClientPort } from '../../config/listeners';
+import { clientListener, namedHost, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
 import { isForeignKey } from '../../config/served-keys';
 import { DEFAULT_ADMIN_PORT } from '../../config/setting-layers';
@@ -261,7 +261,9 @@ function readConfig(
       'listeners',
       listeners.replace(changed, () => atHost),
     );
-    if (setting('admin.host') === undefined) overrides.set('admin.host', options.host);
+    // See `adminHostOf` for a wildcard.
+    if (namedHost(options.host) !== '' && setting('admin.host') === undefined)
+      overrides.set('admin.host', options.host);
   }
   if (options.adminPort !== undefined) {
     overrides.set('admin.port', String(checkedPort('--admin-port', options.adminPort, -1)));

@@ -14,9 +14,8 @@ import type { TestEndpoint } from './test-controls';
  * accepts Kafka clients only from its own machine.
  */
 export function adminHostOf(config: BrokerConfig): string {
-  const host = config.value('admin.host');
-  if (config.isSet('admin.host') || adminTokenOf(config)) return host ?? '';
-  return isRestricted(config) ? 'localhost' : '';
+  if (config.isSet('admin.host')) return config.value('admin.host')!;
+  return isRestricted(config) && adminTokenOf(config) === null ? 'localhost' : (config.host ?? '');
 }
 
 /** Whether the broker keeps some of those who can reach its machine from listing its topics. */

@@ -61,6 +61,14 @@ test.each<[string, Settings, boolean]>([
   expect(openPorts(startWith(line, settings, isFile)[0]!.config)).toContain('9092');
 });
 
+test.each<[Settings, string]>([
+  [{}, '0.0.0.0'],
+  [{ listeners: 'SSL://:9092' }, 'localhost'],
+  [{ listeners: 'SSL://:9092', 'admin.token': 'secret' }, '0.0.0.0'],
+])('--host 0.0.0.0 with %j binds the admin port to %s', (settings, expected) => {
+  expect(adminHostOf(startWith('--host 0.0.0.0', settings)[0]!.config)).toBe(expected);
+});
+
 const withVoters = (voters: string, controllerHost = ''): Settings => ({
   'controller.quorum.voters': voters,
   'controller.listener.names': 'CONTROLLER',
