@@ -60,11 +60,12 @@ export function describeBroker(
     if (!hiddenKeys.has(name) && (hasRemovedKeys || !removedKeys.has(name))) names.add(name);
   const texts = withDocumentation ? documentation() : null;
   return [...names].sort().map((name) => {
-    if (name !== 'default.replication.factor' || config.isSet(name))
-      return entryOf(name, config.value(name), brokerSynonyms(name, config), texts);
-    // Some clients, such as Debezium, request this value for their topics, so it must fit the cluster.
-    const value = String(Math.min(config.defaultReplicationFactor, Math.max(brokerCount, 1)));
-    return entryOf(name, value, [{ name, value, source: ConfigSource.default }], texts);
+    const synonyms = brokerSynonyms(name, config);
+    if (name !== 'default.replication.factor') return entryOf(name, config.value(name), synonyms, texts);
+    // Some clients, such as Debezium, request this value for their topics, so the default must fit the cluster.
+    const value = String(Math.min(Number(config.defaultValue(name)), Math.max(brokerCount, 1)));
+    const fitted = synonyms.map((one) => (one.source === ConfigSource.default ? { ...one, value } : one));
+    return entryOf(name, fitted[0]!.value, fitted, texts);
   });
 }
 

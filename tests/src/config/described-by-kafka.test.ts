@@ -106,10 +106,8 @@ test('a broker describes the same settings as Kafka, and its own', () => {
   expect(names('-')).toEqual([]);
   // Read-only here, dynamic in Kafka.
   const fixed = ['listener.security.protocol.map'];
-  const differing = ['default.replication.factor', ...fixed];
-  expect([names('<'), names('>')]).toEqual([differing, differing]);
-  expect(found).toContainEqual(expect.stringMatching(/^> default.replication.factor INT fixed "1" .*=3:5$/));
-  for (const line of found.filter((text) => text.startsWith(`< ${fixed[0]}`))) {
+  expect([names('<'), names('>')]).toEqual([fixed, fixed]);
+  for (const line of found.filter((text) => text.startsWith('<'))) {
     expect(found).toContain(line.replace('<', '>').replace(' dynamic ', ' fixed '));
   }
 });
