@@ -25,6 +25,7 @@ import type { ClientSession } from '../security/listeners/session';
 import type { DelegationTokens } from '../security/sasl/delegation-tokens';
 import type { SharePartitions } from '../share/share-partitions';
 import type { Bottlenecks } from '../telemetry/bottlenecks';
+import type { Closure } from '../telemetry/causes';
 import type { ClientActivity } from '../telemetry/client-activity';
 import type { ClientMetrics } from '../telemetry/client-metrics/client-metrics';
 import type { BrokerCounters, ConnectionDetails } from '../telemetry/counters';
@@ -90,8 +91,8 @@ export interface ClientEvents {
   /** The response has an error code. Beside a code, a handler may put a `cause` that is not sent to the client. */
   onErrors(api: Api, request: unknown, response: unknown, context: RequestContext): void;
   onThrottled(api: Api, throttleTimeMs: number, context: RequestContext): void;
-  /** The broker closes or rejects the connection, and logs why. Returns the code of the problem for that line. */
-  onClosed(connection: ConnectionInfo, reason: string): string;
+  /** The broker closes or rejects the connection, and logs why. */
+  onClosed(connection: ConnectionInfo, closure: Closure): void;
 }
 
 /** The state of a connection whose client may be a KafkaJS producer. */

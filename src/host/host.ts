@@ -164,8 +164,8 @@ export interface Network {
   lookup(name: string, done: (addresses: readonly string[]) => void): void;
   /**
    * Binds all addresses of `host` with the same port. `accept` returns the handler of a new stream, or null to
-   * refuse it. With TLS it is called before the handshake; if that fails, the stream closes with an error whose
-   * `code` is `TLS_HANDSHAKE`.
+   * refuse it. With TLS it is called before the handshake; if that fails, the stream closes with a
+   * `TlsHandshakeError`.
    */
   listen(
     at: {
@@ -274,5 +274,24 @@ export interface Host {
   afterCall(run: () => void): void;
 }
 
-/** The message of a `TLS_HANDSHAKE` error if the peer has given no reason. It may merely have stopped waiting. */
-export const HANDSHAKE_ABANDONED = 'it disconnected during the TLS handshake';
+/** `tls-handshake-abandoned`: the peer has given no reason. It may merely have stopped waiting. */
+export type HandshakeFailure =
+  | 'tls-required'
+  | 'http-not-expected'
+  | 'client-certificate-rejected'
+  | 'broker-certificate-rejected'
+  | 'tls-handshake-abandoned'
+  | 'tls-handshake-failed';
+
+/** The peer has no TLS, no valid certificate, or no version or cipher in common. */
+export class TlsHandshakeError extends Error {
+  override readonly name = 'TlsHandshakeError';
+  readonly code = 'TLS_HANDSHAKE';
+
+  constructor(
+    readonly failure: HandshakeFailure,
+    message: string,
+  ) {
+    super(message);
+  }
+}

@@ -32,6 +32,8 @@ export interface ApiResponse {
    * With an asynchronous body the headers are sent at once.
    */
   readonly body: Iterable<string> | AsyncIterable<string | Buffer>;
+  /** Is not sent. It marks an error that has no code of its own in the format of the API. */
+  readonly cause?: 'invalid-schema' | 'topic-exists';
 }
 
 /** A response with status 200 that is ready to be sent many times. */

@@ -269,7 +269,8 @@ export class Admission {
       this.#overflowWarnedMs = host.monotonic.nowMs();
     }
     const message = `Refusing a connection from ${info.remoteAddress}: ${reason}`;
-    const problem = this.#services.clientEvents.onClosed(info, reason);
+    const problem = 'too-many-connections';
+    this.#services.clientEvents.onClosed(info, { code: problem, reason });
     logEvent(logger, 'warn', { kind: 'broker' }, message, { problem }, info.remoteAddress);
     return null;
   }

@@ -2,11 +2,13 @@
  * The admission of one stream: its TLS handshake, its authentication, and its wait for the connection limits. The gate passes
  * the stream's bytes to a `Connection`, or to a link once the client has turned out to be another broker.
  */
+
 import { type Frame, peekApi } from '../../protocol';
 import { HELLO_API_KEY, isFromLink, isHello } from '../cluster/hello';
 import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
-import type { Stream, StreamHandler } from '../host/host';
+import type { Stream, StreamHandler, TlsHandshakeError } from '../host/host';
 import { isAuthenticated, type TokenResponse } from '../security/listeners/session';
+import type { Closure } from '../telemetry/causes';
 import { CloseLog } from './close-log';
 import { Connection, type Gate, type RawResponder } from './connection';
 import type { ServerContext } from './context';
@@ -79,8 +81,9 @@ export class ConnectionGate implements StreamHandler, Gate, PendingConnection {
     this.connection.onEnd();
   }
 
-  onClose(error: (Error & { readonly code?: unknown }) | null): void {
-    if (error?.code === 'TLS_HANDSHAKE' && !this.connection.isClosed) this.log.warn(error.message);
+  onClose(error: Error | TlsHandshakeError | null): void {
+    if (error !== null && 'failure' in error && !this.connection.isClosed)
+      this.log.warn({ code: error.failure, reason: error.message });
     this.#handler.onClose(error);
   }
 
@@ -90,8 +93,8 @@ export class ConnectionGate implements StreamHandler, Gate, PendingConnection {
     this.connection.begin();
   }
 
-  abort(reason: string): void {
-    this.connection.abort(reason);
+  abort(reason: string, code?: Closure['code']): void {
+    this.connection.abort(reason, code);
   }
 
   update(): void {
@@ -171,7 +174,7 @@ export class ConnectionGate implements StreamHandler, Gate, PendingConnection {
       size.writeInt32BE(token.length);
       return responder.send([size, token]);
     }
-    this.log.warn(failure);
+    this.log.warn({ code: 'sasl-authentication-failed', reason: failure });
     responder.closeAfter();
     host.monotonic.after(this.info.session.sasl!.failureDelayMs, () => responder.send([]));
   }

@@ -14,6 +14,7 @@ import { added, type GrowingList, NOTHING } from '../base/lists';
 import type { ConnectionInfo } from '../handlers/handler';
 import { PendingResponse } from '../handlers/pending-response';
 import type { Stream, StreamHandler, Timer } from '../host/host';
+import type { Closure } from '../telemetry/causes';
 import type { ConnectionDetails } from '../telemetry/counters';
 import { charge } from './charge';
 import { softwareOf } from './client-software';
@@ -291,8 +292,8 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
     this.#stream.endWriting?.();
   }
 
-  abort(reason: string): void {
-    this.#gate.log.warn(reason);
+  abort(reason: string, code: Closure['code'] = 'connection-closed'): void {
+    this.#gate.log.warn({ code, reason });
     this.destroy();
   }
 
@@ -360,7 +361,7 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
       if (session.sasl?.takesBareTokens === true) return this.#gate.takeToken(slot);
       request = this.#context.dispatcher.start(slot.frame!, this.info);
     } catch (error) {
-      if (error instanceof RefusedRequestError) this.#gate.log.warn(error.message);
+      if (error instanceof RefusedRequestError) this.#gate.log.warn(error.closure);
       else this.#gate.log.error(error);
       return this.#reject(slot);
     }

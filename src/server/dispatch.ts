@@ -22,15 +22,22 @@ import type { BrokerServices, ConnectionInfo, Handled, Handler, RequestContext }
 import { releaseOf } from '../handlers/releases';
 import { controllerKeys } from '../handlers/served-keys';
 import { isAtController } from '../handlers/voters';
+import type { Closure } from '../telemetry/causes';
 import { errorText, logText } from './log-text';
 import { permissionsAt } from './permissions';
 import { type RequestCost, type RequestMemory, RequestMemoryError } from './request-memory';
 import { errorCounter } from './response-errors';
 
-/** A request that gets no response: the connection is closed. The message has the reason. */
+/** A request that gets no response: the connection is closed. */
 export class RefusedRequestError extends Error {
   override readonly name = 'RefusedRequestError';
   readonly code = 'REFUSED_REQUEST';
+  readonly closure: Closure;
+
+  constructor(code: Closure['code'], reason: string) {
+    super(reason);
+    this.closure = { code, reason };
+  }
 }
 
 export interface StartedRequest extends Handled<unknown> {
@@ -104,11 +111,12 @@ export function dispatcher(
   const begin = (frame: Frame, connection: ConnectionInfo): StartedRequest | RequestCost => {
     const { apiKey, apiVersion } = peekApi(frame.buffer);
     const result = connection.session.checkApi(apiKey);
-    if (result !== null && result.errorCode === undefined) throw new RefusedRequestError(result.reason);
+    if (result !== null && result.errorCode === undefined)
+      throw new RefusedRequestError(result.code, result.reason);
     const handler = byKey[apiKey];
     const api = apiByKey(apiKey);
     if (handler === undefined || api === undefined) {
-      throw new RefusedRequestError(`API key ${apiKey} is not supported`);
+      throw new RefusedRequestError('unsupported-version', `API key ${apiKey} is not supported`);
     }
     const isServed = isServedVersion(api, apiVersion) && (release === null || isOfRelease(api, apiVersion));
     if (!isServed && apiKey !== API_VERSIONS_KEY) {
@@ -117,6 +125,7 @@ export function dispatcher(
         ? `, because as.version is ${services.config.value('as.version')}`
         : '';
       throw new RefusedRequestError(
+        'unsupported-version',
         `${api.name} version ${apiVersion} is not supported, only ${lowest} to ${highest}${cause}`,
       );
     }
@@ -136,6 +145,7 @@ export function dispatcher(
     };
     if (isAtController(context) && !controllerKeys.includes(apiKey))
       throw new RefusedRequestError(
+        'controller-listener',
         `${api.name} is not supported on a controller listener; connect to a broker`,
       );
     const { activity } = connection;
@@ -228,8 +238,9 @@ export function dispatcher(
         return begin(frame, connection);
       } catch (error) {
         if (error instanceof DecodeError)
-          throw new RefusedRequestError(`undecodable request: ${error.message}`);
-        if (error instanceof RequestMemoryError) throw new RefusedRequestError(error.message);
+          throw new RefusedRequestError('invalid-request', `undecodable request: ${error.message}`);
+        if (error instanceof RequestMemoryError)
+          throw new RefusedRequestError('connection-closed', error.message);
         throw error;
       }
     },

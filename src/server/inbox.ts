@@ -1,6 +1,8 @@
 /** The bytes and requests that a connection has received and not started. */
+
 import { type Frame, FrameReader, FrameSizeError } from '../../protocol';
 import { type ClientSession, isAuthenticated } from '../security/listeners/session';
+import type { Closure } from '../telemetry/causes';
 import type { ServerContext } from './context';
 import { describeInvalidFrame } from './foreign-protocol';
 import type { MemoryHolder } from './memory-holder';
@@ -36,7 +38,7 @@ export class Inbox {
   /** Bytes of the requests that have no response yet, started or not. */
   heldSizeBytes = 0;
   /** Why the data after the waiting requests is not a frame; null while all data is valid. */
-  invalidFrame: string | null = null;
+  invalidFrame: Closure | null = null;
   /** The reader may hold more complete frames. True only while requests are waiting. */
   hasBacklog = false;
   /** The broker was crowded when the connection arrived. */

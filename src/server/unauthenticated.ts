@@ -1,14 +1,16 @@
 /** Bounds the time and the total memory of connections whose clients have not authenticated. */
+
 import type { BrokerServices } from '../handlers/handler';
 import { ByteAccount } from '../host/byte-account';
 import type { MonotonicClock, Timer } from '../host/host';
+import type { Closure } from '../telemetry/causes';
 
 export interface PendingConnection {
   readonly isAuthenticated: boolean;
   /** Bytes of its buffers. */
   readonly memorySizeBytes: number;
   /** Logs the reason and closes the connection at once. */
-  abort(reason: string): void;
+  abort(reason: string, code: Closure['code']): void;
 }
 
 /** The socket and the objects of a connection without buffers. */
@@ -61,6 +63,7 @@ export class UnauthenticatedConnections {
       if (oldest === connection) continue;
       this.#close(
         oldest,
+        'connection-closed',
         `unauthenticated connections hold more than authentication.pending.bytes=${this.#sizeBytesMax}`,
       );
     }
@@ -85,12 +88,16 @@ export class UnauthenticatedConnections {
         this.#timer = this.#clock.after(leftMs, this.#expire);
         return;
       }
-      this.#close(connection, `not authenticated within authentication.timeout.ms=${this.#timeoutMs}`);
+      this.#close(
+        connection,
+        'authentication-timed-out',
+        `not authenticated within authentication.timeout.ms=${this.#timeoutMs}`,
+      );
     }
   };
 
-  #close(connection: PendingConnection, reason: string): void {
+  #close(connection: PendingConnection, code: Closure['code'], reason: string): void {
     this.remove(connection);
-    if (!connection.isAuthenticated) connection.abort(reason);
+    if (!connection.isAuthenticated) connection.abort(reason, code);
   }
 }

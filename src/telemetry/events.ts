@@ -1,4 +1,5 @@
 /** What happened on one broker and why: a bounded history in memory, for `explain` and the console. */
+import type { EventCause } from './causes';
 
 export type EventKind =
   | 'rebalance'
@@ -32,6 +33,7 @@ export interface EventSubject {
   readonly principal?: string;
   /** The generation or epoch of a group, or the leader epoch. */
   readonly epoch?: number;
+  readonly cause?: EventCause;
 }
 
 export interface BrokerEvent extends EventSubject {
@@ -101,13 +103,19 @@ const FAILURES: readonly EventKind[] = [
 ];
 
 /** The part of a message that stays the same when its event is repeated. */
-function constantPartOf(kind: EventKind, message: string): string {
+function constantPartOf({ cause, kind }: EventSubject, message: string): string {
   // A client that tries again comes from another port.
-  if (kind === 'connection-closed') return message.replace(/:\d+: /, ': ');
+  if (cause?.type === 'closure') return `${cause.address} ${cause.reason}`;
   const heading = message.split(':', 1)[0]!;
   // Each leader reports its own partitions, and a merged event keeps only the last message.
   if (kind === 'retention') return [heading, ...(message.match(/of partition \d+/g) ?? [])].join();
   return kind === 'records-deleted' ? heading : message;
+}
+
+/** What a client has chosen, beyond the names that the event has itself. */
+function nameIn({ cause, group, topic, transaction }: EventSubject): string {
+  if (cause?.type === 'departure') return cause.memberId;
+  return cause?.type === 'denial' && (topic ?? group ?? transaction) === undefined ? cause.name : '';
 }
 
 interface Entry {
@@ -133,13 +141,13 @@ export class EventLog {
     // Copied, because a slice would keep the whole string in memory.
     const message =
       text.length <= MESSAGE_LENGTH_MAX ? text : `${Buffer.from(text.slice(0, MESSAGE_LENGTH_MAX))}…`;
-    const names = [topic, group, transaction, clientId, principal].join('\0');
+    const names = [topic, group, transaction, clientId, principal].join('\0') + nameIn(subject);
     const ringName = names.length > ORDINARY_NAMES_LENGTH_MAX ? `${kind} with long names` : kind;
     const ring = this.#rings.get(ringName) ?? { entries: new Map<string | number, Entry>(), characters: 0 };
     this.#rings.set(ringName, ring);
     const { entries } = ring;
     const sequence = this.#sequence++;
-    const key = MERGED.includes(kind) ? `${constantPartOf(kind, message)}\0${names}` : sequence;
+    const key = MERGED.includes(kind) ? `${constantPartOf(subject, message)}\0${names}` : sequence;
     const earlier = entries.get(key);
     const event: BrokerEvent = {
       ...subject,

@@ -1,10 +1,13 @@
 /** `explain` without a subject: everything that may show why a test has failed. */
+
 import { listGroups } from '../client/admin/groups';
 import { gatherProblems } from '../client/admin/reports';
 import { listTransactions } from '../client/admin/transactions';
 import type { Cluster } from '../client/cluster';
-import { eventLines, explain } from '../client/status/explain';
+import { eventLines, explain, latestEvents } from '../client/status/explain';
 import { problemLines } from '../client/status/problem-lines';
+import { closureSentence } from '../telemetry/causes';
+import type { BrokerEvent } from '../telemetry/events';
 import { counted } from '../text/counted';
 import type { OrderedFault } from './faults';
 
@@ -12,10 +15,10 @@ const SUBJECTS_MAX = 20;
 
 /** A heading for each subject that exists, followed by its indented lines. */
 export async function overview(cluster: Cluster, faults: readonly OrderedFault[]): Promise<string[]> {
-  const rejectedClients = eventLines(cluster, {
+  const rejectedClients = latestEvents(cluster, {
     kinds: ['access-denied', 'authentication-failed', 'connection-closed'],
   });
-  const problems = async () => problemSection(cluster, await rejectedClients.catch(() => []));
+  const problems = async () => problemSection(cluster, (await rejectedClients.catch(() => null))?.events);
   const groups = async (): Promise<string[]> => {
     const ids = (await listGroups(cluster)).map(({ group }) => group);
     return sections('group', ids, (group) => explain(cluster, { group }));
@@ -32,8 +35,8 @@ export async function overview(cluster: Cluster, faults: readonly OrderedFault[]
     ];
   };
   const rejections = async (): Promise<string[]> => [
-    ...section('rejected records', await eventLines(cluster, { kinds: ['records-rejected'] })),
-    ...section('rejected clients', await rejectedClients),
+    ...section('rejected records', eventLines(await latestEvents(cluster, { kinds: ['records-rejected'] }))),
+    ...section('rejected clients', eventLines(await rejectedClients)),
   ];
   // A test may have broken the cluster on purpose, and the other parts are still of use then.
   const parts = Object.entries({ problems, groups, transactions, rejections }).map(([name, linesOf]) =>
@@ -50,12 +53,13 @@ export async function overview(cluster: Cluster, faults: readonly OrderedFault[]
  *
  * @param events  Shown beside the section. A problem that only quotes why one of them closed a connection is left out.
  */
-export async function problemSection(cluster: Cluster, events: readonly string[] = []): Promise<string[]> {
+export async function problemSection(
+  cluster: Cluster,
+  events: readonly BrokerEvent[] = [],
+): Promise<string[]> {
   const { notes, problems } = await gatherProblems(cluster, { notes: 'included' });
-  const unlisted = [...problems, ...notes].filter(({ cause }) => {
-    const reason = /^The connection was closed: (.+)\.$/.exec(cause)?.[1];
-    return reason === undefined || !events.some((line) => line.includes(reason));
-  });
+  const shown = events.flatMap(({ cause }) => (cause?.type === 'closure' ? closureSentence(cause) : []));
+  const unlisted = [...problems, ...notes].filter(({ cause }) => !shown.includes(cause));
   return section('problems', problemLines(unlisted));
 }
 

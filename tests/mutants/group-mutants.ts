@@ -44,8 +44,8 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
     name: 'sessions end early after a fail-over',
     rule: 'members that are heard stay',
     file: 'src/coordinator/group/modern/timeouts.ts',
-    find: "expireAfter(table, group, member.memberId, 'session', timeoutMs, 'its session has ended');",
-    replace: "expireAfter(table, group, member.memberId, 'session', timeoutMs / 8, 'its session has ended');",
+    find: "expireAfter(table, group, member.memberId, 'session', timeoutMs);",
+    replace: "expireAfter(table, group, member.memberId, 'session', timeoutMs / 8);",
     simulation: brokers,
   },
   {

@@ -12,5 +12,5 @@ export const unobservedClients: BrokerServices['clientEvents'] = {
   onResponse: [],
   onErrors() {},
   onThrottled() {},
-  onClosed: () => 'connection-closed',
+  onClosed() {},
 };

@@ -1,9 +1,11 @@
 /** Turns what the server sees of its clients into problems. See docs/internals/problems.md. */
+
 import { type Api, apis } from '../../../protocol';
 import type { Peers } from '../../cluster/types';
 import type { BrokerServices, ClientEvents, ConnectionInfo, RequestContext } from '../../handlers/handler';
 import type { Timer } from '../../host/host';
 import { errorText } from '../../server/log-text';
+import type { Closure } from '../../telemetry/causes';
 import type { History } from '../../telemetry/problem-log';
 import { BootstrapObserver } from './bootstrap-observer';
 import { clientOf } from './clients';
@@ -85,10 +87,8 @@ export class ClientWatch implements ClientEvents, Watch {
     });
   }
 
-  onClosed(connection: ConnectionInfo, reason: string): string {
-    const occurrence = connectionProblem(this.broker, connection, reason);
-    this.broker.problems.note(occurrence);
-    return occurrence.code;
+  onClosed(connection: ConnectionInfo, closure: Closure): void {
+    this.broker.problems.note(connectionProblem(this.broker, connection, closure));
   }
 
   note(observation: Observation): void {

@@ -1,4 +1,5 @@
 /** Adds to a row of the error table what the request and the state of the broker tell: the value, the limit, the command. */
+
 import {
   type DeleteRecordsRequest,
   ErrorCode,
@@ -10,13 +11,14 @@ import {
   type SaslHandshakeRequest,
   type SaslHandshakeResponse,
 } from '../../../protocol';
-import { HEADER_SIZE_BYTES, headerOf, lastSequenceOf } from '../../../protocol/batch';
+import { HEADER_SIZE_BYTES, headerOf, lastSequenceOf, magicOf } from '../../../protocol/batch';
 import { topicKeyByName, topicKeys } from '../../config/topic-keys';
 import type { BrokerServices, RequestContext } from '../../handlers/handler';
 import { checkTopicName, collisionKey } from '../../metadata/topic-names';
 import type { ProducerDescription } from '../../partition/types';
 import { CLUSTER_NAME, operationNames, Resource, resourceNames } from '../../security/authorizer/actions';
 import { principalText } from '../../security/principal';
+import type { Departure } from '../../telemetry/causes';
 import type { ClientActivity } from '../../telemetry/client-activity';
 import type { Hint, History, Occurrence } from '../../telemetry/problem-log';
 import { NEW_GROUP_CAUTION, SEEK_CAUTION } from '../../text/cautions';
@@ -169,15 +171,23 @@ const failedCreation = ({ context, failure: { topic } }: FailedRequest): Details
     ? {}
     : { isOver: untilCreated(context.broker, topic) };
 
-/** The size of a rejected batch and its limit; null if that was not the reason. */
-export function oversizeOf({ apiName, body, context: { broker }, failure }: FailedRequest) {
-  const { errorCode, partition, topic } = failure;
-  const replica = partitionOf(broker, topic, partition);
-  if (apiName !== 'Produce' || errorCode !== ErrorCode.MESSAGE_TOO_LARGE || !replica?.config) return null;
-  const records =
+/** What a Produce request has for the partition that has failed. */
+function recordsOf({ body, context: { broker }, failure: { partition, topic } }: FailedRequest): Buffer {
+  const id = broker.metadata.image.topicsByName.get(topic ?? '')?.id;
+  return (
     (body as ProduceRequest).topicData
-      .find(({ name, topicId }) => name === topic || topicId === replica.topicId)
-      ?.partitionData.find(({ index }) => index === partition)?.records ?? Buffer.alloc(0);
+      .find(({ name, topicId }) => name === topic || topicId === id)
+      ?.partitionData.find(({ index }) => index === partition)?.records ?? Buffer.alloc(0)
+  );
+}
+
+/** The size of a rejected batch and its limit; null if that was not the reason. */
+export function oversizeOf(request: FailedRequest) {
+  const { apiName, context, failure } = request;
+  const replica = partitionOf(context.broker, failure.topic, failure.partition);
+  if (apiName !== 'Produce' || failure.errorCode !== ErrorCode.MESSAGE_TOO_LARGE || !replica?.config)
+    return null;
+  const records = recordsOf(request);
   const sizeBytes = records.length;
   const limit = replica.config.maxMessageSizeBytes;
   if (sizeBytes <= limit) return null;
@@ -209,8 +219,22 @@ function fewReplicas({ context: { broker }, failure: { partition, topic } }: Fai
   };
 }
 
+type Configured = { readonly configs?: readonly { readonly name: string }[] };
+
+/** The first setting that the request gives the topic, and that topics do not have. */
+function unknownSetting({ body, failure: { topic } }: FailedRequest): string | undefined {
+  const { resources, topics } = body as {
+    readonly resources?: readonly (Configured & { readonly resourceName: string })[];
+    readonly topics?: readonly (Configured & { readonly name: string })[];
+  };
+  const configured =
+    resources?.find(({ resourceName }) => resourceName === topic) ??
+    topics?.find(({ name }) => name === topic);
+  return configured?.configs?.find(({ name }) => name.length <= 100 && !topicKeyByName.has(name))?.name;
+}
+
 function invalidConfig(request: FailedRequest): Details {
-  const name = /^Unknown topic config name: (.{1,100})$/.exec(request.failure.message ?? '')?.[1];
+  const name = unknownSetting(request);
   if (name === undefined) return failedCreation(request);
   const ofBroker = topicKeys.find(
     ({ fallbacks, synonym }) => synonym === name || fallbacks.some(([key]) => key === name),
@@ -309,13 +333,23 @@ function invalidTopic({ apiName, context: { broker }, failure }: FailedRequest):
   return illegalName(topic) ?? (collides ? { remedy } : {});
 }
 
-function invalidTimestamp({ failure: { message } }: FailedRequest): Details {
-  const timestamp = Number(/timestamp (\d+)/i.exec(message ?? '')?.[1]);
+function invalidTimestamp(request: FailedRequest): Details {
+  const records = request.apiName === 'Produce' ? recordsOf(request) : Buffer.alloc(0);
+  if (records.length < HEADER_SIZE_BYTES || magicOf(records, 0) !== 2) return {};
+  const { baseTimestamp, maxTimestamp } = headerOf(records, 0);
+  const timestamp = wrongUnitOf(maxTimestamp) === null ? baseTimestamp : maxTimestamp;
   const unit = wrongUnitOf(timestamp);
   return unit === null
     ? {}
     : { cause: `The timestamp ${timestamp} looks like ${unit} instead of milliseconds.` };
 }
+
+const MISSED: Readonly<Record<Departure['missed'], string>> = {
+  heartbeat: 'sent no heartbeat within session.timeout.ms',
+  join: 'did not join a rebalance within max.poll.interval.ms',
+  sync: 'did not finish a rebalance within max.poll.interval.ms',
+  revocation: 'did not give up its partitions within max.poll.interval.ms',
+};
 
 /** A member that still sends requests after the group has dropped it was not dead, but too slow. */
 function droppedMember({
@@ -339,17 +373,13 @@ function droppedMember({
       remedy: `If a tool is resetting the offsets, stop the members first. Give a consumer that assigns its own partitions its own group.id. ${NEW_GROUP_CAUTION}`,
     };
   if (!memberId || connection.wasEvictedByTest) return {};
-  const reason = broker.events.latest(
+  const departure = broker.events.latest(
     'member-left',
     (event) =>
-      event.group === group &&
-      event.message.includes(` ${memberId} `) &&
-      /session|was removed/.test(event.message),
-  )?.message;
-  if (reason === undefined) return {};
-  const missed = reason.includes('session')
-    ? 'sent no heartbeat within session.timeout.ms'
-    : 'did not join a rebalance within max.poll.interval.ms';
+      event.group === group && event.cause?.type === 'departure' && event.cause.memberId === memberId,
+  )?.cause;
+  if (departure?.type !== 'departure') return {};
+  const missed = MISSED[departure.missed];
   return {
     ...CERTAIN,
     code: 'member-timed-out',
@@ -362,11 +392,12 @@ function abortedTransaction({ context: { broker }, failure: { transaction } }: F
     'transaction',
     (one) => transaction !== undefined && one.transaction === transaction,
   );
-  const [, timeoutMs] = /was open for more than (\d+) ms and is aborted$/.exec(event?.message ?? '') ?? [];
-  if (timeoutMs === undefined || broker.host.brokerTime.nowMs() - event!.atMs > 600_000) return {};
+  const abort = event?.cause;
+  if (abort?.type !== 'abort' || abort.reason !== 'timeout') return {};
+  if (broker.host.brokerTime.nowMs() - event!.atMs > 600_000) return {};
   return {
     code: 'transaction-timed-out',
-    cause: `The broker has aborted a transaction of this producer, because it was open for more than ${timeoutMs} ms.`,
+    cause: `The broker has aborted a transaction of this producer, because it was open for more than ${abort.timeoutMs} ms.`,
     remedy: 'Commit sooner, or raise transaction.timeout.ms.',
   };
 }
@@ -388,13 +419,17 @@ function denied({ apiName, context: { broker, connection }, failure }: FailedReq
   const [type, field, option] = GUARDED[failure.errorCode]!;
   const name = field === null ? CLUSTER_NAME : failure[field];
   const user = principalText(connection.session.principal);
-  const resource = `resource = ${resourceNames[type]}:LITERAL:${name} for request = ${apiName} `;
   const denial = broker.events.latest(
     'access-denied',
-    (one) => one.principal === user && one.message.includes(resource),
-  );
-  const operation = Object.entries(operationNames).find(([, text]) =>
-    denial?.message.includes(`Denied operation = ${text} `),
+    ({ cause, principal }) =>
+      principal === user &&
+      cause?.type === 'denial' &&
+      cause.resourceType === resourceNames[type] &&
+      cause.name === name &&
+      cause.request === apiName,
+  )?.cause;
+  const operation = Object.entries(operationNames).find(
+    ([, text]) => denial?.type === 'denial' && denial.operation === text,
   );
   if (name === undefined || operation === undefined) return { audience: 'operators' };
   const operationText = operation[1].toLowerCase().replaceAll('_', '-');

@@ -47,7 +47,7 @@ export async function explainWithProblems(
   cluster: Cluster,
   subject: ExplainSubject,
   connect?: ConnectOptions,
-): Promise<{ lines: string[]; problems: Problem[]; notes: Problem[] }> {
+): Promise<{ lines: string[]; linesWithoutEvents: string[]; problems: Problem[]; notes: Problem[] }> {
   const [{ history, state }, { notes, problems }] = await Promise.all([
     explanationOf(cluster, subject, connect),
     'disk' in subject || 'connector' in subject
@@ -61,7 +61,8 @@ export async function explainWithProblems(
     );
   const rest =
     problems.length === 0 ? history : history.filter((line) => line !== NO_EVENTS && !isRepeated(line));
-  return { lines: [...state, ...problemLines([...problems, ...notes]), ...rest], problems, notes };
+  const linesWithoutEvents = [...state, ...problemLines([...problems, ...notes])];
+  return { lines: [...linesWithoutEvents, ...rest], linesWithoutEvents, problems, notes };
 }
 
 /** Like `explainWithProblems`, for a caller that lists the problems itself. */
@@ -105,16 +106,21 @@ async function subjectLines(
     : 'topic' in subject
       ? topicLines(cluster, subject.topic)
       : transactionLines(cluster, subject.transaction));
-  const events = await eventLines(cluster, subject, NO_EVENTS);
+  const events = eventLines(await latestEvents(cluster, subject), NO_EVENTS);
   const connectors = 'transaction' in subject ? [] : await unhealthyConnectorLines(cluster, subject, connect);
   return { state: [...lines, ...connectors], history: events };
 }
 
-/** The latest events, oldest first. @param ifNone  The line that stands in for them if there are none. */
-export async function eventLines(cluster: Cluster, query: EventQuery, ifNone?: string): Promise<string[]> {
-  const { events, missingBrokers } = await gatherEvents(cluster, { ...query, limit: EVENTS_SHOWN });
+export const latestEvents = (cluster: Cluster, query: EventQuery) =>
+  gatherEvents(cluster, { ...query, limit: EVENTS_SHOWN });
+
+/** Oldest first. @param ifNone  The line that stands in for the events if there are none. */
+export function eventLines(
+  { events, missingBrokers }: Awaited<ReturnType<typeof latestEvents>>,
+  ifNone?: string,
+): string[] {
   const lines = events
-    .reverse()
+    .toReversed()
     .map(({ atMs, count, message }) => `${timeText(atMs)} ${message}${count > 1 ? ` (${count} times)` : ''}`);
   if (lines.length === 0 && ifNone !== undefined) lines.push(ifNone);
   return [...missingLines(missingBrokers), ...lines];

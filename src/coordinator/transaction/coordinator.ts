@@ -7,6 +7,7 @@ import type { MemoryBudget, MemoryClient, MemoryTable } from '../../config/memor
 import type { Host, Timer } from '../../host/host';
 import type { Outcome, Rejection, RespondWhen } from '../../replicated/machine';
 import type { MachineLog } from '../../replicated/runtime';
+import { type Abort, abortReason } from '../../telemetry/causes';
 import { logEvent } from '../../telemetry/events';
 import type { PartitionTransaction } from '../../telemetry/hanging-transactions';
 import type { Logger } from '../../telemetry/logger';
@@ -557,7 +558,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     this.#timers[0] = this.#shards.repeat(abortIntervalMs, {
       run: ({ runtime }) => {
         for (const transaction of runtime.machine.timedOut(this.#elapsedMs()))
-          this.abort(transaction, `was open for more than ${transaction.timeoutMs} ms`);
+          this.abort(transaction, { type: 'abort', reason: 'timeout', timeoutMs: transaction.timeoutMs });
       },
       // Time must not skip ahead while markers are being written: the id's expiry counts from their end.
       hasWorkIn: ({ runtime: { machine } }, aheadMs) =>
@@ -607,7 +608,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     return { coordinated: ready.map(({ partitionIndex }) => partitionIndex), known };
   }
 
-  abort({ producerEpoch, producerId, transactionalId }: UnfinishedTransaction, reason: string): void {
+  abort({ producerEpoch, producerId, transactionalId }: UnfinishedTransaction, cause: Abort): void {
     const opening = this.#openingOf(transactionalId);
     this.#decide(
       transactionalId,
@@ -626,8 +627,8 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
         logEvent(
           this.#options.logger,
           'info',
-          { kind: 'transaction', transaction: transactionalId },
-          `The transaction of transactional id ${JSON.stringify(transactionalId)} ${reason} and is aborted`,
+          { kind: 'transaction', transaction: transactionalId, cause },
+          `The transaction of transactional id ${JSON.stringify(transactionalId)} ${abortReason(cause)} and is aborted`,
         );
       },
     );

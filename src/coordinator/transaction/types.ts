@@ -13,6 +13,7 @@
 import type { ErrorCode } from '../../../protocol';
 import type { MemoryClient } from '../../config/memory-limits';
 import type { RespondWhen } from '../../replicated/machine';
+import type { Abort } from '../../telemetry/causes';
 import type { CommitsReport } from '../../telemetry/reports';
 
 /** As in the responses to DescribeTransactions and ListTransactions. */
@@ -103,8 +104,8 @@ export interface UnfinishedTransaction extends ProducerIdentity {
 export interface TransactionCoordinator {
   /** The transactions of this coordinator that are open, or whose markers are being written. */
   unfinished(): readonly UnfinishedTransaction[];
-  /** Fences the producer if its transaction is still open. @param reason  Completes "The transaction …". */
-  abort(transaction: UnfinishedTransaction, reason: string): void;
+  /** Fences the producer if its transaction is still open. */
+  abort(transaction: UnfinishedTransaction, cause: Abort): void;
   /** Of the open transactions that this broker coordinates. The age is 0 if there are none. */
   measureOpen(): { count: number; oldestAgeMs: number };
   /** CONCURRENT_TRANSACTIONS while the previous producer's transaction is aborted: the client retries. */

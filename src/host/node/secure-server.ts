@@ -1,7 +1,7 @@
 /** Node's TLS for the host: settings in Node's form, and a server that reports every handshake. */
 import type { Socket } from 'node:net';
 import type { ConnectionOptions, SecureContextOptions, Server, TLSSocket, TlsOptions } from 'node:tls';
-import { HANDSHAKE_ABANDONED, type TlsSettings } from '../host';
+import { TlsHandshakeError, type TlsSettings } from '../host';
 import { isOfTls13, opensslCiphers } from './ciphers';
 import { changeRequestCert, socketBelow } from './socket-internals';
 import { Alert, rejectWithAlert, trafficSecretOf } from './tls-alert';
@@ -9,12 +9,6 @@ import { type Trust, trustOf } from './trust';
 
 /** Loaded on first use, because most brokers have no TLS. */
 export const tls = (): typeof import('node:tls') => require('node:tls') as typeof import('node:tls');
-
-/** The peer has no TLS, no valid certificate, or no version or cipher in common. */
-export class TlsHandshakeError extends Error {
-  override readonly name = 'TlsHandshakeError';
-  readonly code = 'TLS_HANDSHAKE';
-}
 
 /** Receives the outcome of one handshake, in exactly one call. */
 export interface Handshake {
@@ -84,7 +78,7 @@ export function createSecureServer(
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => {
     const below = socketBelow(socket, waiting);
     const isProbe = error.code === 'ECONNRESET' && below.bytesRead === 0;
-    take(below)?.failed(isProbe ? null : new TlsHandshakeError(reasonOf(error)));
+    take(below)?.failed(isProbe ? null : handshakeErrorOf(error));
     socket.destroy();
   });
   server.on('secureConnection', (socket) => {
@@ -97,7 +91,7 @@ export function createSecureServer(
     else if (rejection === null) handshake.done(socket);
     else {
       rejectWithAlert(socket, below, rejection.alert, secret);
-      handshake.failed(new TlsHandshakeError(rejection.reason));
+      handshake.failed(new TlsHandshakeError('client-certificate-rejected', rejection.reason));
     }
   });
   const replace = (next: TlsSettings): void => {
@@ -217,10 +211,21 @@ export function contextOptions({ own, trusted, versions, ciphers }: TlsSettings)
   } as SecureContextOptions;
 }
 
-function reasonOf({ code, message, reason }: NodeJS.ErrnoException & { reason?: string }): string {
+/** OpenSSL's codes for the alerts with which a client rejects a certificate. */
+const CERTIFICATE_ALERT = /_ALERT_.*(?:CERTIFICATE|UNKNOWN_CA)/;
+
+function handshakeErrorOf({
+  code = '',
+  message,
+  reason,
+}: NodeJS.ErrnoException & { reason?: string }): TlsHandshakeError {
   // Node's clients send no alert when they reject a certificate.
-  if (code === 'ECONNRESET') return HANDSHAKE_ABANDONED;
-  if (code === 'ERR_SSL_HTTP_REQUEST') return 'an HTTP request on a TLS listener';
-  if (code === 'ERR_SSL_WRONG_VERSION_NUMBER') return 'it does not speak TLS, which this listener needs';
-  return `the TLS handshake failed: ${reason ?? message}`;
+  if (code === 'ECONNRESET')
+    return new TlsHandshakeError('tls-handshake-abandoned', 'it disconnected during the TLS handshake');
+  if (code === 'ERR_SSL_HTTP_REQUEST')
+    return new TlsHandshakeError('http-not-expected', 'an HTTP request on a TLS listener');
+  if (code === 'ERR_SSL_WRONG_VERSION_NUMBER')
+    return new TlsHandshakeError('tls-required', 'it does not speak TLS, which this listener needs');
+  const failure = CERTIFICATE_ALERT.test(code) ? 'broker-certificate-rejected' : 'tls-handshake-failed';
+  return new TlsHandshakeError(failure, `the TLS handshake failed: ${reason ?? message}`);
 }

@@ -4,7 +4,8 @@ import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { markReleased } from '../../base/released';
 import type { Stream, StreamHandler } from '../host';
-import { type Handshake, TlsHandshakeError } from './secure-server';
+import { TlsHandshakeError } from '../host';
+import type { Handshake } from './secure-server';
 import { disableReadAhead, moveConnection, type SocketHandle, setOnRead } from './socket-internals';
 
 /** Creates a socket that reads into the handler's buffers. Node takes them only in the constructor. */
@@ -141,7 +142,9 @@ export class NodeStream implements Stream {
           this.startSecured(socket, handler);
         } catch (error) {
           socket.destroy();
-          handler.onClose(new TlsHandshakeError(`its certificate cannot be read: ${error}`));
+          handler.onClose(
+            new TlsHandshakeError('client-certificate-rejected', `its certificate cannot be read: ${error}`),
+          );
           return;
         }
         if (isRead === false) socket.pause();

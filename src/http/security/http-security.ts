@@ -191,7 +191,7 @@ export class HttpSecurity {
     logEvent(
       this.#options.logger,
       'info',
-      { kind: 'authentication-failed' },
+      { kind: 'authentication-failed', cause: { type: 'http-login' } },
       `Failed authentication with ${address} on the ${this.#options.name} port: ${reason}`,
       undefined,
       address,

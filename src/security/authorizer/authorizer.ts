@@ -2,6 +2,7 @@
 
 import type { BrokerConfig } from '../../config/broker-config';
 import { AUTHORIZER_REMEDY, STANDARD_AUTHORIZER } from '../../config/protections';
+import type { Denial } from '../../telemetry/causes';
 import { logEvent } from '../../telemetry/events';
 import type { Logger } from '../../telemetry/logger';
 import { type Principal, principalText, thisBroker } from '../principal';
@@ -147,12 +148,19 @@ export class Authorizer {
     rule: AclRule | null,
   ): void {
     const field = EVENT_FIELDS[type];
-    const resource = `${resourceNames[type]}:LITERAL:${name}`;
+    const cause: Denial = {
+      type: 'denial',
+      operation: operationNames[operation]!,
+      resourceType: resourceNames[type]!,
+      name,
+      host,
+      request,
+    };
     logEvent(
       this.#options.logger,
       'info',
-      { kind: 'access-denied', principal, ...(field === undefined ? {} : { [field]: name }) },
-      `Principal = ${principal} is Denied operation = ${operationNames[operation]} from host = ${host} on resource = ${resource} for request = ${request} based on rule ${rule === null ? 'DefaultDeny' : `of ${rule.principal}`}`,
+      { kind: 'access-denied', principal, cause, ...(field === undefined ? {} : { [field]: name }) },
+      `Principal = ${principal} is Denied operation = ${cause.operation} from host = ${host} on resource = ${cause.resourceType}:LITERAL:${name} for request = ${request} based on rule ${rule === null ? 'DefaultDeny' : `of ${rule.principal}`}`,
     );
   }
 }

@@ -85,10 +85,17 @@ export class SaslSession implements ClientSession, SaslDialogue {
     }[this.#state];
     if (isExpected) return null;
     if (this.#state === 'open')
-      return { reason: `the session of ${principalText(this.principal)} has expired` };
+      return {
+        code: 'sasl-session-expired',
+        reason: `the session of ${principalText(this.principal)} has expired`,
+      };
     const errorCode = this.#state === 'exchange' ? ErrorCode.ILLEGAL_SASL_STATE : undefined;
     const advice = errorCode === undefined ? "; check that the client's security.protocol has SASL" : '';
-    return { reason: `a request with API key ${apiKey} before authentication${advice}`, errorCode };
+    return {
+      code: 'sasl-required',
+      reason: `a request with API key ${apiKey} before authentication${advice}`,
+      errorCode,
+    };
   }
 
   get #isOver(): boolean {

@@ -1,6 +1,8 @@
 /** The authentication state of a connection, and the requests that it may send before it has authenticated. */
+
 import type { ErrorCode } from '../../../protocol';
 import type { Stream } from '../../host/host';
+import type { Closure } from '../../telemetry/causes';
 import { PatternTooExpensiveError } from '../../text/regex/backtracking';
 import { anonymous, type Principal } from '../principal';
 import type { Deferred } from '../sasl/exchange';
@@ -8,8 +10,7 @@ import { distinguishedName } from '../tls/distinguished-name';
 import type { PrincipalRules } from '../tls/principal-rules';
 
 /** The rejection of a request, which closes its connection. */
-export interface Result {
-  readonly reason: string;
+export interface Result extends Closure {
   /** If set, the client gets this error before the close; otherwise no response. */
   readonly errorCode?: ErrorCode | undefined;
 }
@@ -82,7 +83,9 @@ export const inProcessSession = (principal: Principal): ClientSession => ({
   ...openSession,
   principal,
   checkApi: (apiKey) =>
-    apiKey < OWN_KEYS_MIN ? null : { reason: `API key ${apiKey} is reserved for brokers` },
+    apiKey < OWN_KEYS_MIN
+      ? null
+      : { code: 'unsupported-version', reason: `API key ${apiKey} is reserved for brokers` },
 });
 
 /** The session on a listener that requests client certificates. */
@@ -110,15 +113,17 @@ export class CertificateSession implements ClientSession {
       return null;
     }
     const owner = distinguishedName(certificate);
-    if (owner === null) return { reason: 'the subject of its certificate cannot be read' };
+    const code = 'client-certificate-rejected';
+    if (owner === null) return { code, reason: 'the subject of its certificate cannot be read' };
     try {
       const name = this.#rules(owner);
-      if (name === null) return { reason: `no rule of ssl.principal.mapping.rules applies to ${owner}` };
+      if (name === null)
+        return { code, reason: `no rule of ssl.principal.mapping.rules applies to ${owner}` };
       this.#principal = { type: 'User', name };
       return null;
     } catch (error) {
       if (!(error instanceof PatternTooExpensiveError)) throw error;
-      return { reason: `the altered ssl.principal.mapping.rules backtrack too much for ${owner}` };
+      return { code, reason: `the altered ssl.principal.mapping.rules backtrack too much for ${owner}` };
     }
   }
 }
@@ -143,7 +148,7 @@ export function brokersOnly(session: ClientSession, stream: Pick<Stream, 'hasTls
     checkApi(apiKey) {
       const isOfBrokers = apiKey >= OWN_KEYS_MIN || loginKeys.includes(apiKey);
       if (stream.hasTls === false && !isOfBrokers)
-        return { reason: 'a client without TLS, which is optional only for brokers' };
+        return { code: 'tls-required', reason: 'a client without TLS, which is optional only for brokers' };
       return session.checkApi(apiKey);
     },
   };

@@ -87,10 +87,10 @@ function occurrenceOf(
   const { detail = '', error_code: errorCode, message = detail } = errorOf(response);
   const isMissing = status === 404;
   if (isMissing && (request.method === 'DELETE' || OPTIONAL.test(path))) return null;
-  // rejected-schemas.ts knows more about these. Apicurio's API has no error code for an invalid schema.
-  const isInvalid = errorCode === 42201 || /^Invalid schema: /.test(message);
+  // rejected-schemas.ts knows more about these.
+  const isInvalid = errorCode === 42201 || response.cause === 'invalid-schema';
   if (service === 'registry' && (status === 409 || isInvalid)) return null;
-  if (/already exists/.test(message)) return null;
+  if (response.cause === 'topic-exists') return null;
   const { code, title } = SERVICES[service];
   const cause = `${title} responded to ${call} with status ${status}`;
   const topic = topicOf(service, path);

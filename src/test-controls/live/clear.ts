@@ -209,7 +209,7 @@ export class Clearing {
       const wasOpen = current()?.state === 'Ongoing';
       const hasEnded = await operations.until(() => {
         const transaction = current();
-        transaction?.transactions.abort(transaction, 'was open at a reset');
+        transaction?.transactions.abort(transaction, { type: 'abort', reason: 'reset' });
         return transaction === undefined;
       });
       if (!hasEnded)

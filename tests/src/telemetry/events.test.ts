@@ -38,7 +38,9 @@ test('repeated failures are merged, and repeated steps of a timeline are not', (
 
 test('the retries of a client are merged although their ports differ, and the steps of a rebalance are no errors', () => {
   const events = new EventLog(1, () => 0);
-  for (const port of [1, 2]) events.add('warn', { kind: 'connection-closed' }, `from ::1:${port}: no SASL`);
+  const cause = { type: 'closure', code: 'sasl-required', reason: 'no SASL', address: '::1' } as const;
+  for (const port of [1, 2])
+    events.add('warn', { kind: 'connection-closed', cause }, `from ::1:${port}: no SASL`);
   expect(messagesOf(events)).toEqual(['2 from ::1:2: no SASL']);
   const activity = new ClientActivity(new ClientActivities(), 0);
   activity.failed(11, ErrorCode.MEMBER_ID_REQUIRED);

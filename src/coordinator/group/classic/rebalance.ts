@@ -2,10 +2,12 @@
 
 import { ErrorCode } from '../../../../protocol';
 import { assert } from '../../../base/assert';
+import type { Departure } from '../../../telemetry/causes';
 import { logEvent } from '../../../telemetry/events';
 import { counted } from '../../../text/counted';
 import { Deadline } from '../../deadlines';
 import { type GroupContext, nothingToWrite, type Step } from '../context';
+import { logDeparture } from '../departure';
 import { type ClassicGroup, joinError, joinedGroup, syncError } from './group';
 import { type ClassicMember, EMPTY_ASSIGNMENT, isAliveWaiting } from './member';
 import { groupRecord } from './records';
@@ -49,17 +51,25 @@ export function removePending(context: GroupContext, group: ClassicGroup, member
   if (deadline !== undefined) context.deadlines.cancel(deadline);
 }
 
+function expireMember(
+  context: GroupContext,
+  group: ClassicGroup,
+  member: ClassicMember,
+  missed: Departure['missed'],
+): void {
+  const { clientId, memberId } = member;
+  const isSession = missed === 'heartbeat';
+  const timeoutMs = isSession ? member.sessionTimeoutMs : group.rebalanceTimeoutMs;
+  removeMember(context, group, member);
+  const cause = { type: 'departure', memberId, missed, timeoutMs } as const;
+  logDeparture(context.logger, isSession ? 'info' : 'debug', { group: group.groupId, clientId }, cause);
+}
+
 function endSession(context: GroupContext, group: ClassicGroup, member: ClassicMember): Step {
   if (group.members.get(member.memberId) !== member) return nothingToWrite;
   // The next event of the group restarts the session or ends the wait.
   if (isAliveWaiting(member)) return nothingToWrite;
-  removeMember(context, group, member);
-  logEvent(
-    context.logger,
-    'info',
-    { kind: 'member-left', group: group.groupId, clientId: member.clientId },
-    `Group ${group.groupId}: the session of member ${member.memberId} has ended.`,
-  );
+  expireMember(context, group, member, 'heartbeat');
   return afterLoss(
     context,
     group,
@@ -166,13 +176,7 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): Step {
   if (group.phase !== null) deadlines.cancel(group.phase);
   for (const member of [...group.members.values()]) {
     if (member.parkedJoin !== null || member.groupInstanceId !== null) continue;
-    removeMember(context, group, member);
-    logEvent(
-      logger,
-      'debug',
-      { kind: 'member-left', group: group.groupId, clientId: member.clientId },
-      `Group ${group.groupId}: member ${member.memberId} was removed, because it did not rejoin within the rebalance timeout.`,
-    );
+    expireMember(context, group, member, 'join');
   }
   if (!electLeader(group) && group.members.size > 0) {
     // Only static members are left, and none of them joined: they have until their sessions expire.
@@ -181,11 +185,12 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): Step {
   }
   group.startGeneration(context.nowMs());
   const { groupId, generationId } = group;
+  const cause = { type: 'generation', memberCount: group.members.size } as const;
   if (group.members.size === 0) {
     logEvent(
       logger,
       'info',
-      { kind: 'group-stable', group: groupId, epoch: generationId },
+      { kind: 'group-stable', group: groupId, epoch: generationId, cause },
       `Group ${groupId} is empty as of generation ${generationId}.`,
     );
     // If the write fails, a restart restores the removed members, whose sessions then expire.
@@ -194,7 +199,7 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): Step {
   logEvent(
     logger,
     'info',
-    { kind: 'group-stable', group: groupId, epoch: generationId },
+    { kind: 'group-stable', group: groupId, epoch: generationId, cause },
     `Group ${groupId} has generation ${generationId} with ${counted(group.members.size, 'member')}.`,
   );
   for (const member of group.members.values()) {
@@ -225,7 +230,7 @@ function endSyncPhase(context: GroupContext, group: ClassicGroup): Step {
   assert(group.state === 'CompletingRebalance' || group.state === 'Stable');
   const missing = [...group.members.values()].filter(({ owesSync }) => owesSync);
   if (missing.length === 0) return nothingToWrite;
-  for (const member of missing) removeMember(context, group, member);
+  for (const member of missing) expireMember(context, group, member, 'sync');
   const ids = missing.map(({ memberId }) => memberId).join(', ');
   return prepareRebalance(context, group, `${ids} did not send SyncGroup in time`);
 }

@@ -111,14 +111,7 @@ function join(table: GroupTable, request: JoinGroup, respond: (joined: JoinedGro
       group.deadlines.cancel(context, memberId, 'join');
       timeouts.renewSession(table, group, member);
       const { rebalanceTimeoutMs } = member;
-      timeouts.expireAfter(
-        table,
-        group,
-        memberId,
-        'sync',
-        rebalanceTimeoutMs,
-        'it did not send SyncGroup in time',
-      );
+      timeouts.expireAfter(table, group, memberId, 'sync', rebalanceTimeoutMs);
     },
   };
 }
@@ -195,7 +188,7 @@ function limitJoin(
   { memberId, rebalanceTimeoutMs }: ConsumerMember,
 ): void {
   if (group.deadlines.has(memberId, 'join')) return;
-  timeouts.expireAfter(table, group, memberId, 'join', rebalanceTimeoutMs, 'it did not join again');
+  timeouts.expireAfter(table, group, memberId, 'join', rebalanceTimeoutMs);
 }
 
 function sync(table: GroupTable, request: SyncGroup, respond: (synced: SyncedGroup) => void): Step {

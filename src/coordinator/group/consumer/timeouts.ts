@@ -6,7 +6,6 @@ import type { ConsumerMember } from './member';
 
 /** A classic member brings its own session timeout, and has join and sync timeouts instead of a revocation timeout. */
 export const timeouts: Readonly<MemberTimeouts<ConsumerGroup, ConsumerMember>> = new MemberTimeouts({
-  unit: 'partitions',
   sessionTimeoutMs: (context, groupId, { classic }) =>
     classic?.sessionTimeoutMs ?? groupSetting(context, groupId, 'consumer.session.timeout.ms'),
   revocationTimeoutMs: ({ classic, rebalanceTimeoutMs, state }) =>

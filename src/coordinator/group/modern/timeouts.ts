@@ -1,14 +1,12 @@
 import { ErrorCode } from '../../../../protocol';
-import { logEvent } from '../../../telemetry/events';
+import { type Departure, departureReason } from '../../../telemetry/causes';
 import { type Change, type GroupContext, nothingToWrite, type Step } from '../context';
+import { logDeparture } from '../departure';
 import type { GroupTable } from '../group';
-import type { TimeoutKind } from './deadlines';
 import type { ModernGroup, ModernMember } from './group';
 
 /** The differences between the group types. */
 export interface TimeoutPolicy<Group, Member> {
-  /** The unit of assignment, for log messages. */
-  readonly unit: 'partitions' | 'tasks';
   sessionTimeoutMs(context: GroupContext, groupId: string, member: Member): number;
   /** null: no revocation timeout applies to the member in its current state. */
   revocationTimeoutMs(member: Member): number | null;
@@ -38,7 +36,7 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
 
   renewSession(table: GroupTable, group: Group, member: Member): void {
     const timeoutMs = this.#policy.sessionTimeoutMs(table.context, group.groupId, member);
-    this.expireAfter(table, group, member.memberId, 'session', timeoutMs, 'its session has ended');
+    this.expireAfter(table, group, member.memberId, 'session', timeoutMs);
   }
 
   /** Starts the revocation timeout, or cancels it if the member has nothing left to revoke. */
@@ -50,10 +48,9 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
       group.deadlines.cancel(context, memberId, 'revoke');
       return;
     }
-    const reason = `it did not revoke its ${this.#policy.unit} within ${timeoutMs} ms`;
     group.deadlines.set(context, memberId, 'revoke', timeoutMs, () =>
       group.members.get(memberId)?.memberEpoch === memberEpoch
-        ? this.#expire(table, group, memberId, reason)
+        ? this.#expire(table, group, memberId, 'revocation', timeoutMs)
         : nothingToWrite,
     );
   }
@@ -62,30 +59,26 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
     table: GroupTable,
     group: Group,
     memberId: string,
-    kind: TimeoutKind,
+    kind: 'session' | 'join' | 'sync',
     delayMs: number,
-    reason: string,
   ): void {
     group.deadlines.set(table.context, memberId, kind, delayMs, () =>
-      // The text is built only on expiry, because every heartbeat renews the session.
-      this.#expire(
-        table,
-        group,
-        memberId,
-        kind === 'session' ? `${reason} after ${delayMs} ms without a heartbeat` : reason,
-      ),
+      this.#expire(table, group, memberId, kind === 'session' ? 'heartbeat' : kind, delayMs),
     );
   }
 
-  #expire(table: GroupTable, group: Group, memberId: string, reason: string): Step {
+  #expire(
+    table: GroupTable,
+    group: Group,
+    memberId: string,
+    missed: Departure['missed'],
+    timeoutMs: number,
+  ): Step {
     const member = group.members.get(memberId);
     if (member === undefined || table.groups.get(group.groupId) !== group) return nothingToWrite;
-    logEvent(
-      table.context.logger,
-      'info',
-      { kind: 'member-left', group: group.groupId },
-      `Group ${group.groupId}: member ${memberId} was removed, because ${reason}.`,
-    );
+    const cause = { type: 'departure', memberId, missed, timeoutMs } as const;
+    logDeparture(table.context.logger, 'info', { group: group.groupId }, cause);
+    const reason = departureReason(cause);
     return {
       ...this.#policy.removeMember(table, group, member, `${memberId} was removed, because ${reason}`),
       settled: (errorCode) => {

@@ -6,7 +6,6 @@ import type { ShareMember } from './member';
 
 /** Members of a share group never revoke partitions, so they have only a session timeout. */
 export const timeouts: Readonly<MemberTimeouts<ShareGroup, ShareMember>> = new MemberTimeouts({
-  unit: 'partitions',
   sessionTimeoutMs: (context, groupId) => groupSetting(context, groupId, 'share.session.timeout.ms'),
   revocationTimeoutMs: () => null,
   removeMember: ({ context }, group, member, cause) => removeMember(context, group, member, cause),

@@ -10,7 +10,6 @@ import type { StreamsMember } from './member';
 import { newTargets } from './target';
 
 export const timeouts: Readonly<MemberTimeouts<StreamsGroup, StreamsMember>> = new MemberTimeouts({
-  unit: 'tasks',
   sessionTimeoutMs: (context, groupId) => groupSetting(context, groupId, 'streams.session.timeout.ms'),
   revocationTimeoutMs: ({ rebalanceTimeoutMs, state }) => (state === 'unrevoked' ? rebalanceTimeoutMs : null),
   removeMember,

@@ -22,7 +22,11 @@ export interface Calls extends AdminCalls, CdcCalls {
   /** Newest first. At most one of `topic`, `group`, `transaction` and `clientId` is usually set. */
   events: Call<EventFilter, { events: BrokerEvent[] } & Gathered>;
   explain: Call<
-    { topic: string } | { group: string } | { transaction: string } | { connector: string } | { disk: true },
+    | { topic: string; withoutEvents?: true }
+    | { group: string }
+    | { transaction: string }
+    | { connector: string }
+    | { disk: true },
     { lines: string[] }
   >;
 
@@ -527,6 +531,11 @@ export interface BrokerEvent {
   principal?: string;
   /** The generation or epoch of a group, or the leader epoch. */
   epoch?: number;
+  /** Only the causes that the page uses are spelled out. A broker of release 0.7.0 sends none. */
+  cause?:
+    | { type: 'denial'; operation: string; resourceType: string; name: string; host: string }
+    | { type: 'generation'; memberCount: number }
+    | { type: 'closure' | 'departure' | 'abort' | 'http-login' };
 }
 
 export interface EventFilter {

@@ -47,7 +47,8 @@ export async function listEvents(input: Input, context: Context): Promise<EventL
   for (const event of events) {
     if (context.isSliceOver()) await context.pause();
     if (onlyProblems && event.level === 'info') continue;
-    const text = Object.values(event).join(' ').toLowerCase();
+    const { cause: _, ...shown } = event;
+    const text = Object.values(shown).join(' ').toLowerCase();
     if (words.every((word) => text.includes(word))) matches.push(event);
   }
   return { events: matches.sort((left, right) => right.atMs - left.atMs).slice(0, limit), missingBrokers };

@@ -75,7 +75,7 @@ export class Logins {
       logEvent(
         services.logLevels.named('security'),
         'info',
-        { kind: 'authentication-failed' },
+        { kind: 'authentication-failed', cause: { type: 'http-login' } },
         message,
         undefined,
         address,

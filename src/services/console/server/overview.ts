@@ -232,7 +232,7 @@ async function clientProblems(groups: readonly GroupReport[], context: Context):
 /** The latest failed login on an HTTP port. Those of Kafka clients are in the list of `pyralog explain`. */
 async function httpLoginProblems({ cluster, nowMs }: Context): Promise<Problem[]> {
   const { events } = await gatherEvents(cluster, { kinds: ['authentication-failed'], limit: 1_000 });
-  const latest = events.find(({ message }) => message.startsWith('Failed authentication with '));
+  const latest = events.find(({ cause }) => cause?.type === 'http-login');
   return latest === undefined || nowMs - latest.atMs > RECENT_MS
     ? []
     : [{ level: 'warn', message: latest.message }];

@@ -54,8 +54,12 @@ export const calls: {
     if (Object.keys(subject).length !== 1)
       throw invalid('Specify one of topic, group, transaction, connector and disk');
     const connect = connectOptionsOf(context);
-    const { lines } = await explainWithProblems(context.cluster, subject as ExplainSubject, connect);
-    return { lines };
+    const { lines, linesWithoutEvents } = await explainWithProblems(
+      context.cluster,
+      subject as ExplainSubject,
+      connect,
+    );
+    return { lines: input.flag('withoutEvents') ? linesWithoutEvents : lines };
   },
   topics: listTopics,
   outline: outlineTopic,

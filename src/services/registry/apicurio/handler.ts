@@ -36,7 +36,8 @@ function errorResponse(
     apiVersion === 'v2'
       ? { error_code: status, message, detail: message, name }
       : { status, title: message, detail: message, name };
-  return { status, headers: { 'content-type': JSON_TYPE }, body: [JSON.stringify(body)] };
+  const response = { status, headers: { 'content-type': JSON_TYPE }, body: [JSON.stringify(body)] };
+  return errorCode === Code.INVALID_SCHEMA ? { ...response, cause: 'invalid-schema' } : response;
 }
 
 /** @returns A handler whose `path` is what follows `/apis/registry/v2` or `/apis/registry/v3`. */

@@ -22,4 +22,6 @@ export interface ApiResponse {
   readonly headers: Readonly<Record<string, string>>;
   /** The listener omits it for HEAD. One piece, except for long lists: yield to the event loop between pieces. */
   readonly body: Iterable<string>;
+  /** See `cause` in http/api.ts. */
+  readonly cause?: 'invalid-schema';
 }

@@ -1,5 +1,6 @@
 /** The HTTP API: REST Proxy's v2 and v3, over any cluster. */
 
+import { ResponseError } from '../../../client/errors';
 import type { Api, ApiRequest, ApiResponse } from '../../../http/api';
 import { mediaTypeOf, negotiate } from '../../../http/media-types';
 import { RouteTable, splitTarget } from '../../../http/route-table';
@@ -76,9 +77,11 @@ export function createRestApi(context: RestContext): RestApi {
   };
   return {
     handle: (request, client) =>
-      dispatch(table, services, request, client).catch((error) =>
-        errorResponse(restErrorFor(client.caller, error), request),
-      ),
+      dispatch(table, services, request, client).catch((error): ApiResponse => {
+        const response = errorResponse(restErrorFor(client.caller, error), request);
+        const exists = error instanceof ResponseError && error.code === 'TOPIC_ALREADY_EXISTS';
+        return exists ? { ...response, cause: 'topic-exists' } : response;
+      }),
     errorResponse: ({ message, status }) => errorResponse(new RestError(status, message), null),
     async close() {
       for (const reader of services.readers) reader.destroy();

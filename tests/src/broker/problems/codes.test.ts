@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { ErrorCode } from '../../../../protocol';
 import { knownCodes, OWN_CODES, unknownCodeWarnings } from '../../../../src/broker/problems/codes';
+import { CLOSURES } from '../../../../src/broker/problems/connection-problems';
 import { rowOf } from '../../../../src/broker/problems/error-table';
 import { Broker } from '../../../../src/embedded';
 import { NEW_GROUP_CAUTION, SEEK_CAUTION } from '../../../../src/text/cautions';
@@ -12,13 +13,13 @@ const FOLDERS = [
   'src/client/status',
   'src/services/in-broker',
 ];
-/** A field, a constant, or the second element of a row that begins with a pattern. */
-const CODE = /(?:\bcode: |_HANDSHAKE = |\[\s*\/.*\/,\s+)'([a-z-]+)'/g;
+const CODE = /\bcode: '([a-z-]+)'/g;
 
 test('the table has exactly the codes that the source reports', () => {
   const reported = listFiles(FOLDERS, ['.ts']).flatMap((path) =>
     [...readFileSync(path, 'utf8').matchAll(CODE)].map(([, code]) => code!),
   );
+  reported.push(...Object.keys(CLOSURES));
   const listed = Object.values(OWN_CODES).flatMap(Object.keys);
   expect(reported.filter((code) => !knownCodes().includes(code))).toEqual([]);
   expect(listed.filter((code) => !reported.includes(code))).toEqual([]);

@@ -94,7 +94,7 @@ test('with transaction version 1, an abort that waits for a producer id does not
   const lastEpoch = 32_766;
   const { add, commit, world } = openTransaction(0, {}, lastEpoch);
   world.allocationMs = 100;
-  world.coordinator.abort(world.coordinator.unfinished()[0]!, 'has timed out');
+  world.coordinator.abort(world.coordinator.unfinished()[0]!, { type: 'abort', reason: 'reset' });
   commit(lastEpoch);
   world.settle();
   add(lastEpoch, 1);

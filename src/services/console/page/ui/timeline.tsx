@@ -34,17 +34,11 @@ export const NOTABLE_KINDS = (Object.keys(EVENT_NAMES) as EventKind[]).filter(
   (kind) => kind !== 'leader-changed',
 );
 
-/** The line that Kafka's authorizer logs. */
-const DENIAL =
-  /^Principal = (.+) is Denied operation = (\w+) from host = (\S+) on resource = (\w+):LITERAL:(.*) for request = /s;
-
-function WhyLink({ event: { kind, message } }: { event: BrokerEvent }) {
-  const found = kind === 'access-denied' ? DENIAL.exec(message) : null;
-  if (found === null) return null;
-  const [principal, operation, host, type, name] = found.slice(1) as [string, string, string, string, string];
-  const constant = (word: string): string => word.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
-  const question = { principal, operation: constant(operation), host, resourceType: constant(type), name };
-  return <a href={link(['access', 'check'], question)}>Why?</a>;
+function WhyLink({ event: { cause, principal = '' } }: { event: BrokerEvent }) {
+  if (cause?.type !== 'denial') return null;
+  const { host, name, operation } = cause;
+  const resourceType = cause.resourceType.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
+  return <a href={link(['access', 'check'], { principal, operation, host, resourceType, name })}>Why?</a>;
 }
 
 /** Member ids end in a UUID, whose first part tells them apart. */
@@ -52,17 +46,8 @@ const UUID_TAIL = /(-[\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 
 export const shortIds = (text: string): string => text.replace(UUID_TAIL, '$1…');
 
-const isEmptied = ({ kind, message }: BrokerEvent): boolean =>
-  kind === 'group-stable' && / is empty as of generation \d+\.$/.test(message);
-
-/** Leaves out what the line above it says: the group and the epoch. */
-function textOf({ group, message }: BrokerEvent): string {
-  const prefix = `Group ${group}`;
-  if (!message.startsWith(prefix)) return shortIds(message);
-  const rest = message.slice(prefix.length);
-  const heading = /^ rebalances after \w+ \d+: |^ has generation \d+ with |^: epoch \d+, |^: /.exec(rest);
-  return shortIds(heading === null ? message : rest.slice(heading[0].length).replace(/\.$/, ''));
-}
+const isEmptied = ({ cause }: BrokerEvent): boolean =>
+  cause?.type === 'generation' && cause.memberCount === 0;
 
 function toneOf(event: BrokerEvent): string {
   const { level, kind } = event;
@@ -93,7 +78,7 @@ export function Timeline({ events, about, empty }: TimelineProps) {
             <strong>{isEmptied(event) ? 'Empty' : (EVENT_NAMES[event.kind] ?? event.kind)}</strong>
             {event.epoch !== undefined && event.kind !== 'rebalance' && (
               <Badge>
-                {/ generation \d/.test(event.message) ? 'generation' : 'epoch'} {event.epoch}
+                {event.cause?.type === 'generation' ? 'generation' : 'epoch'} {event.epoch}
               </Badge>
             )}
             {event.count > 1 && <Badge>{integer(event.count)} times</Badge>}
@@ -108,7 +93,7 @@ export function Timeline({ events, about, empty }: TimelineProps) {
             </time>
           </div>
           <p title={event.message}>
-            <Prose text={textOf(event)} />
+            <Prose text={shortIds(event.message)} />
           </p>
         </li>
       ))}
@@ -124,15 +109,11 @@ export function Events({ filter, empty }: { filter: EventFilter; empty: string }
 }
 
 const ISO_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
-const EVENT_LINE = /^\d{4}-\S+Z |^the log of the broker/;
 
-export function Explanation({ of, hidesEvents }: { of: Calls['explain']['request']; hidesEvents?: boolean }) {
+export function Explanation({ of }: { of: Calls['explain']['request'] }) {
   const loaded = useCall('explain', of, 5000);
   const textOf = (lines: readonly string[]): string =>
-    lines
-      .filter((line) => !hidesEvents || !EVENT_LINE.test(line))
-      .join('\n')
-      .replace(ISO_TIME, (time) => dateTime(Date.parse(time)));
+    lines.join('\n').replace(ISO_TIME, (time) => dateTime(Date.parse(time)));
   return (
     <Await of={loaded}>
       {({ lines }) => (

@@ -159,7 +159,7 @@ function Causes({ topic }: { topic: string }) {
   return (
     <Scroller label="Events of the topic">
       <Card title="Current state">
-        <Explanation of={{ topic }} hidesEvents />
+        <Explanation of={{ topic, withoutEvents: true }} />
       </Card>
       <Card title="Events">
         <Events filter={{ topic }} empty="No rejected records, leader changes or other events." />

@@ -1,0 +1,75 @@
+/**
+ * Why something happened, as data. A diagnosis reads these fields and never a sentence, which contains the names that
+ * users chose. Brokers of several versions share these types, and an event of release 0.7.0 has no cause.
+ */
+import type { HandshakeFailure } from '../host/host';
+
+/** Why the broker closes a connection without a response. Each code is also that of a problem. */
+export interface Closure {
+  readonly code:
+    | HandshakeFailure
+    | 'tls-not-expected'
+    | 'sasl-required'
+    | 'sasl-authentication-failed'
+    | 'sasl-session-expired'
+    | 'authentication-timed-out'
+    | 'controller-listener'
+    | 'unsupported-version'
+    | 'request-too-large'
+    | 'invalid-request'
+    | 'too-many-connections'
+    | 'connection-closed';
+  /** The particulars, for people to read. */
+  readonly reason: string;
+}
+
+export const closureSentence = ({ reason }: Closure): string => `The connection was closed: ${reason}.`;
+
+/** A group has removed a member that did not ask to leave. */
+export interface Departure {
+  readonly type: 'departure';
+  readonly memberId: string;
+  /** The step that the member did not take in time. */
+  readonly missed: 'heartbeat' | 'join' | 'sync' | 'revocation';
+  readonly timeoutMs: number;
+}
+
+/** Completes "The member was removed, because …". */
+export const departureReason = ({ missed, timeoutMs }: Departure): string =>
+  ({
+    heartbeat: `its session has ended after ${timeoutMs} ms without a heartbeat`,
+    join: `it did not join the rebalance within ${timeoutMs} ms`,
+    sync: `it did not send SyncGroup within ${timeoutMs} ms`,
+    revocation: `it did not revoke its assignment within ${timeoutMs} ms`,
+  })[missed];
+
+/** The ACLs have denied an operation. The event has the principal. */
+export interface Denial {
+  readonly type: 'denial';
+  /** As in Kafka's log, such as `DESCRIBE_CONFIGS` and `TransactionalId`. */
+  readonly operation: string;
+  readonly resourceType: string;
+  readonly name: string;
+  readonly host: string;
+  /** The name of the API. */
+  readonly request: string;
+}
+
+/** The broker has aborted a transaction. */
+export type Abort =
+  | { readonly type: 'abort'; readonly reason: 'timeout'; readonly timeoutMs: number }
+  | { readonly type: 'abort'; readonly reason: 'reset' };
+
+/** Completes "The transaction …". */
+export const abortReason = (abort: Abort): string =>
+  abort.reason === 'timeout' ? `was open for more than ${abort.timeoutMs} ms` : 'was open at a reset';
+
+export type EventCause =
+  | (Closure & { readonly type: 'closure'; readonly address: string })
+  | Departure
+  | Denial
+  | Abort
+  /** A rebalance of a classic group has ended. */
+  | { readonly type: 'generation'; readonly memberCount: number }
+  /** Credentials were rejected on an HTTP port. */
+  | { readonly type: 'http-login' };
