@@ -356,7 +356,7 @@ test("a start is refused when Kafka has written to another of the node's log.dir
   await expect(onBroker(directories[0]!, stateOf)).rejects.toThrow('Kafka has written to b-0');
 });
 
-test('both directions warn of records that the default retention would delete', async () => {
+test('both directions keep records that the default retention would delete, and say so', async () => {
   const old = buildBatch({ leaderEpoch: 0, records: [{ timestamp: 1, key: null, value: null }] });
   const directory = create('old', {
     ...kraftNode([...topicRecords('old'), ...topicRecords('kept', { 'retention.ms': '-1' })]),
@@ -366,8 +366,8 @@ test('both directions warn of records that the default retention would delete', 
   await importKafka({ directories: [directory] }, reporter);
   await exportKafka({ directories: [directory], to: join(work, 'old-exported') }, reporter);
   expect(lines).toEqual([
-    expect.stringMatching(/^Records of old are older .* 168 hours\. The broker deletes them/),
-    expect.stringMatching(/^Records of old are older .* 168 hours\. Kafka deletes them/),
+    expect.stringMatching(/^Records of old are older .* keeps all records for ever/),
+    expect.stringMatching(/^The export sets log.retention.ms=-1 for all brokers/),
   ]);
 });
 
