@@ -11,6 +11,7 @@ interface Sent {
   readonly records: string;
   readonly count: number;
   readonly sequence: number;
+  isAborted?: boolean;
 }
 
 /** Variables for id and epoch, and the next sequence number in each partition. */
@@ -58,8 +59,11 @@ function nextOf(world: World, producer: Producer, partition: Partition): Sent {
   const { random } = world;
   const { text, count } = someRecords(world, partition.topic);
   const next = producer.sequences.get(partition) ?? world.mostly(0, [SEQUENCE_END - 2], 0.1);
-  const sequence = world.mostly(next, [(next + 3) % SEQUENCE_END, Math.max(0, next - 1)], 0.06);
-  const resent = random.pick([...producer.sent.filter((one) => one.partition === partition), null]);
+  // Only Kafka takes other, aborted or deleted records with a used sequence for a duplicate (docs/reference/differences.md).
+  const sent = producer.sent.filter((one) => one.partition === partition);
+  const early = sent.some((one) => one.sequence === next - 1) ? next : Math.max(0, next - 1);
+  const sequence = world.mostly(next, [(next + 3) % SEQUENCE_END, early], 0.06);
+  const resent = random.pick([...sent.filter((one) => !one.isAborted && partition.startOffset === 0), null]);
   if (resent !== null && random.chance(0.15)) return resent;
   // Only Kafka lets a later batch overtake a rejected one (docs/reference/differences.md).
   return { partition, records: text, count, sequence: producer.awaited.get(partition) ?? sequence };
@@ -192,6 +196,7 @@ async function end(world: World): Promise<void> {
   await ended(world, producer, isCommitted ? 'CompleteCommit' : 'CompleteAbort');
   producer.epoch = epoch;
   producer.awaited.clear();
+  if (!isCommitted) for (const sent of producer.sent) sent.isAborted = true;
   if (producer.isSecond) producer.sequences.clear();
   if (producer.isSecond) producer.sent.length = 0;
   // As after a lost answer.
