@@ -5,6 +5,7 @@ import { frameRecord, type TopicFraming } from '../../../schema/frame-writer';
 import { FIRST_MESSAGE, type Side } from '../../../schema/framing';
 import { parseJson } from '../../../schema/json';
 import { findMessage, messagesOf } from '../../../schema/message-names';
+import { Operation, Resource } from '../../../security/authorizer/actions';
 import { everyRight } from '../../../security/authorizer/permissions';
 import { brokerCaller } from '../../../security/principal';
 import { CONSOLE_CLIENT_ID } from '../../../telemetry/reports';
@@ -57,7 +58,7 @@ export async function encode(
   return frameRecord({ ...record, [side]: payload }, side, writer, { requested, topic: ofTopic });
 }
 
-/** Only for a user who may write to the topic. */
+/** Reads with the broker's permissions. null unless the user may write to the topic, also once it has been read. */
 export async function topicFraming(
   context: SchemaContext,
   topic: string,
@@ -68,11 +69,12 @@ export async function topicFraming(
   const { timeoutMs } = context.cluster;
   const cluster = clientFor(broker, brokerCaller, { clientId: CONSOLE_CLIENT_ID, timeoutMs });
   try {
-    return await readTopicFraming(
+    const framing = await readTopicFraming(
       { cluster, codecs: broker.services.host.codecs, memory, schemas },
       topic,
       side,
     );
+    return context.permissions.sees(Operation.write, Resource.topic, topic) ? framing : null;
   } finally {
     cluster.destroy();
   }

@@ -65,8 +65,9 @@ export class RecordFramer {
   async #topicFraming(side: Side): Promise<TopicFraming | null> {
     const { clients, context, permissions, request } = this.call;
     // The broker will reject the record, and the response must reveal nothing about the topic.
-    if (!permissions.sees(Operation.write, Resource.topic, this.topic)) return null;
-    return clients.framings.get(this.topic, side, () =>
+    const mayWrite = (): boolean => permissions.sees(Operation.write, Resource.topic, this.topic);
+    if (!mayWrite()) return null;
+    const framing = await clients.framings.get(this.topic, side, () =>
       clients.use(brokerCaller, ({ cluster }) =>
         withRegistry(context.schemasFor(brokerCaller), (schemas) =>
           readTopicFraming(
@@ -77,5 +78,7 @@ export class RecordFramer {
         ),
       ),
     );
+    // The name may have passed to another owner's topic during the read.
+    return mayWrite() ? framing : null;
   }
 }

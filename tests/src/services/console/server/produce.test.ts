@@ -1,5 +1,6 @@
 import type { PayloadInput } from '../../../../../src/services/console/server/api';
 import { readRecord, readRecords } from '../../../../../src/services/console/server/browse';
+import { topicFraming } from '../../../../../src/services/console/server/encoder';
 import { Input } from '../../../../../src/services/console/server/input';
 import { produce } from '../../../../../src/services/console/server/produce';
 import { SimulatedConsole } from './simulated-console';
@@ -40,6 +41,12 @@ test("a user without the Read permission writes the topic's framing", async () =
   await command('allow', 'writer', 'WRITE TOPIC avro');
   await send('avro', { text: '2', schema: { subject: 'avro-value' } }, 'writer');
   expect(await newestIn('avro')).toMatchObject({ text: '2', framing: 'apicurio-header' });
+});
+
+test('a user learns no framing of a topic that it may not write to', async () => {
+  const framingFor = (topic: string) => run(topicFraming(simulated.contextOf('writer'), topic, 'value'));
+  await command('allow', 'writer', 'WRITE TOPIC avro');
+  expect([await framingFor('avro'), await framingFor('json')]).toEqual([expect.anything(), null]);
 });
 
 test.each<[string, object, boolean]>([
