@@ -23,6 +23,7 @@ import { SIGNAL_MUTANTS } from './signal-mutants';
 import { SPACE_MUTANTS } from './space-mutants';
 import { STORAGE_MUTANTS } from './storage-mutants';
 import { STREAMS_MUTANTS } from './streams-mutants';
+import { TENANT_MUTANTS } from './tenant-mutants';
 import { TOKEN_MUTANTS } from './token-mutants';
 import { TRANSACTION_MUTANTS } from './transaction-mutants';
 
@@ -38,6 +39,7 @@ export const CANDIDATES: readonly Candidate[] = [
   ...TRANSACTION_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...GROUP_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...GENERAL_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
+  ...TENANT_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...SHARE_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...STREAMS_MUTANTS.map((mutant) => ({ mutant, seedsMax: 1 })),
   ...PARTITION_MUTANTS.map((mutant) => ({ mutant, seedsMax: 2_000 })),

@@ -54,11 +54,12 @@ export class SimulatedClient {
   constructor(
     readonly scene: Scene,
     readonly name: string,
+    address?: string,
   ) {
     // Records and commits are named after their clients, and those of each cluster are new.
     if (scene.migrations > 0) this.name = `${name}~${scene.migrations}`;
     this.random = scene.world.random.split();
-    this.#from = `192.0.2.${this.random.between(1, 250)}`;
+    this.#from = address ?? `192.0.2.${this.random.between(1, 250)}`;
   }
 
   /** The time on a wall clock that has never jumped. */

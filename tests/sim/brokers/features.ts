@@ -71,6 +71,8 @@ export const FEATURES = [
   ...CONTENTION_FEATURES,
   ...AIMED_FEATURES,
   ...OPERATOR_FEATURES,
+  // Clients with restricted permissions (tenants/).
+  'tenants',
 ] as const;
 export type Feature = (typeof FEATURES)[number];
 

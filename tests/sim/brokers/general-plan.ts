@@ -16,6 +16,7 @@ import { chanceIn, drawFocus } from './focus';
 import { withOperator } from './operator-plan';
 import { drawPlan, FAULTS, type FaultKind, type Plan } from './plan';
 import { drawSharePlan } from './share-plan';
+import { withTenants } from './tenants/tenants';
 
 type Has = (feature: Feature) => boolean;
 
@@ -56,7 +57,8 @@ export function drawGeneralPlan(seed: number): Plan {
   const focus = drawFocus(random);
   const chanceOf = (feature: Feature): number => (focus === null ? RARE_CHANCE : chanceIn(focus, feature));
   const aimed = AIMED_FEATURES.filter((feature) => random.chance(chanceOf(feature)));
-  const plan = withAimed(focus === null ? drawMixedPlan(seed) : drawPlanWith(seed, chanceOf, true), aimed);
+  const drawn = focus === null ? drawMixedPlan(seed) : drawPlanWith(seed, chanceOf, true);
+  const plan = withTenants(withAimed(drawn, aimed));
   return withOperator({ ...(seed % 2 === 0 ? plan : withIgnoredCaching(plan)), newProducers: 1 }, random);
 }
 

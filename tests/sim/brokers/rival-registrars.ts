@@ -21,7 +21,7 @@ export async function playRegistrars(scene: Scene, nodes: readonly SimulatedNode
   const { random } = scene.world;
   const brokers = nodes.filter(({ isBroker }) => isBroker);
   const subject = `contested${scene.count('contested subjects')}`;
-  const ledger = new SchemaLedger();
+  const ledger = new SchemaLedger('contested');
   let size = 1;
 
   /** False: the outcome is unknown. */

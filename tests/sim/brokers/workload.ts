@@ -23,6 +23,8 @@ import { ShareMember } from './share-member';
 import { playSizeCap } from './size-cap';
 import { Storm } from './storm';
 import { StreamsMember } from './streams-member';
+import { Ownership } from './tenants/ownership';
+import { playTenants } from './tenants/tenants';
 import { Tenures } from './tenures';
 import { playTopicChanges } from './topic-changer';
 import { TransactionalWriter } from './transactional';
@@ -36,6 +38,7 @@ export class Workload {
   readonly storm: Storm;
   readonly shareGroups: readonly ShareGroup[];
   readonly #settings: SettingsWatch | null;
+  readonly #ownership: Ownership | null;
   /** They stay up from one storm to the next. */
   #clients: readonly Player[] | null = null;
   #wideReaders: readonly WideReader[] = [];
@@ -46,6 +49,7 @@ export class Workload {
   ) {
     this.observer = new Observer(scene);
     this.#settings = scene.plan.features?.length ? new SettingsWatch(scene, nodes) : null;
+    this.#ownership = scene.has('tenants') ? new Ownership(nodes) : null;
     this.storm = new Storm(scene, nodes);
     this.shareGroups = scene.plan.shareGroups.map(
       (group, at) => new ShareGroup(scene, nodes, `queue-${at + 1}`, group),
@@ -64,6 +68,7 @@ export class Workload {
   /** Called after every event. */
   follow(): void {
     this.#settings?.lookAtImages();
+    this.#ownership?.follow();
   }
 
   /** Called every few events. */
@@ -151,6 +156,8 @@ export class Workload {
       add(2, (number) => new RivalMember(scene, `${groupId}.${number}`, groupId, group, seats));
     });
     if (scene.has('rivalRegistrars')) players.push(['registrars', () => playRegistrars(scene, this.nodes)]);
+    if (scene.has('tenants'))
+      players.push(['tenants', () => playTenants(scene, this.nodes, this.#ownership!)]);
     for (const topic of plan.changingTopics ?? []) {
       for (const number of scene.has('rivalAdministrators') ? [1, 2] : [1]) {
         const name = `admin-${topic.name}.${number}`;

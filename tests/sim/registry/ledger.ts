@@ -23,6 +23,9 @@ export class SchemaLedger {
   #ticks = 0;
   highestId = 0;
 
+  /** @param prefix  Other subjects belong to clients that keep no ledger. */
+  constructor(private readonly prefix = '') {}
+
   get count(): number {
     return this.#entries.size;
   }
@@ -66,7 +69,7 @@ export class SchemaLedger {
   /** Everything that a broker could serve counts as given out. */
   observe(state: RegistryView): void {
     for (const subject of state.subjects())
-      for (const { schema, version } of state.versions(subject))
+      for (const { schema, version } of subject.startsWith(this.prefix) ? state.versions(subject) : [])
         this.saw(schema.id, schema.schema, subject, version);
   }
 

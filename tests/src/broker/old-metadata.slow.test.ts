@@ -299,9 +299,8 @@ describe('a topic that is new to the broker', () => {
     const cluster = await denying(Operation.describe, [1, 2, 3]);
     await cluster.create('t', [1]);
     await cluster.miss(() => cluster.create('u', [2]));
-    const asking = (name: string) => [{ topicId: idOf(cluster, name)!, partitionIndexes: [0] }];
     const [committer, client] = [await cluster.at(1).connect(), await cluster.at(1).connect()];
-    // The first group has a commit that waits for the other replicas, and the second group waits for the first.
+    // A request with repetitions is handled twice, and its first pass waits for this commit.
     for (const nodeId of [2, 3])
       cluster.node(nodeId).machine.disk.faults.stuckUntilMs = cluster.world.scheduler.nowMs + 3_000;
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }];
@@ -311,15 +310,12 @@ describe('a topic that is new to the broker', () => {
       topics: [{ name: 't', partitions }],
     });
     await cluster.pass(5);
-    const groups = [
-      { groupId: 'g', topics: asking('t') },
-      { groupId: 'h', topics: asking('u') },
-    ];
+    const groups = [{ groupId: 'g', topics: [{ topicId: idOf(cluster, 'u')!, partitionIndexes: [0, 0] }] }];
     client.send(OffsetFetchRequest, 10, { groups, requireStable: false });
     await cluster.pass(20);
     expect([committer.frames.length, client.frames.length]).toEqual([0, 0]);
     await cluster.heal();
-    const { topics } = decodeReply(OffsetFetchResponse, 10, client.frames[0]!).groups[1]!;
+    const { topics } = decodeReply(OffsetFetchResponse, 10, client.frames[0]!).groups[0]!;
     expect(errorName(topics[0]!.partitions[0]!.errorCode)).toBe('UNKNOWN_TOPIC_ID');
   });
 
