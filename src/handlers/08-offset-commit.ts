@@ -9,7 +9,7 @@ import { memberErrorCode, mustRejoin } from './forgotten-members';
 import { mergeCodes, offsetsToCommit, type SortedTopic, sortOut } from './groups';
 import type { Handler, RequestContext } from './handler';
 import { PendingResponse } from './pending-response';
-import { findTopic, topicMissing } from './topics';
+import { topicAtArrival, topicMissing } from './topics';
 
 type Response = InputOf<typeof OffsetCommitResponse>;
 type Requested = OffsetCommitRequest['topics'][number];
@@ -34,7 +34,7 @@ type Requested = OffsetCommitRequest['topics'][number];
 export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
   apiKey: 8,
   handle(request, context) {
-    const sorted = sortOut(request.topics, (requested) => findTopic(context, requested));
+    const sorted = sortOut(request.topics, (requested) => topicAtArrival(context, requested));
     const topics = offsetsToCommit(sorted);
     if (topics.length === 0) return { response: reply(sorted, [], context) };
     const { groupId, generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = request;

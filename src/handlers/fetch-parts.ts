@@ -8,7 +8,7 @@ import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/action
 import { denial } from './denial';
 import type { RequestedPartition, SessionPartition } from './fetch/fetch-session';
 import type { RequestContext } from './handler';
-import { findTopic, topicMissing } from './topics';
+import { topicAtArrival, topicMissing } from './topics';
 
 /** One partition of the fetch. */
 export interface Part {
@@ -51,7 +51,7 @@ export function requestedParts(
   const parts: Part[] = [];
   const isByTopicId = context.header.apiVersion >= 13;
   for (const topic of topics) {
-    const found = findTopic(context, topic);
+    const found = topicAtArrival(context, topic);
     const mayRead = mayReadTopic(context, isFollower, found?.name ?? topic.topic);
     for (const requested of topic.partitions) {
       const existing = mayRead ? partitionOf(context, found, requested.partition) : undefined;
@@ -82,7 +82,7 @@ export function sessionParts(
 ): Part[] {
   const parts: Part[] = [];
   for (const sessionPartition of partitions) {
-    const found = findTopic(context, sessionPartition);
+    const found = topicAtArrival(context, sessionPartition);
     if (found !== undefined) sessionPartition.foundAs(found.name);
     const mayRead = mayReadTopic(context, isFollower, found?.name ?? sessionPartition.topic);
     const existing = mayRead ? partitionOf(context, found, sessionPartition.partition) : undefined;
@@ -142,7 +142,7 @@ function deletedTopicError(
 ): ErrorCode {
   if (!isByTopicId) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (topic === '') return ErrorCode.UNKNOWN_TOPIC_ID;
-  const successor = findTopic(context, { topic });
+  const successor = topicAtArrival(context, { topic });
   return successor?.partitions[partition] === undefined
     ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     : ErrorCode.INCONSISTENT_TOPIC_ID;

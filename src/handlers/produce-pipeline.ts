@@ -22,7 +22,7 @@ import { delayed } from './delayed';
 import type { Handled, RequestContext } from './handler';
 import { quotaClient } from './quota-client';
 import { withoutRepeats } from './repeated-partitions';
-import { findTopic } from './topics';
+import { topicAtArrival } from './topics';
 import { handledLater, withPromise } from './with-promise';
 
 /** By the `records` of the request; null if no thread has seen any of them. */
@@ -92,7 +92,7 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
   const found: Candidate[] = [];
   let sizeBytes = 0;
   for (const topic of withoutRepeats(request.topicData)) {
-    const topicId = findTopic(context, topic)?.id ?? '';
+    const topicId = topicAtArrival(context, topic)?.id ?? '';
     for (const { index, records } of topic.partitionData) {
       const partition = broker.partitions.get(topicId, index);
       if (partition === undefined || records === null || !gainsFromThread(partition, records)) continue;

@@ -15,7 +15,10 @@ export interface TopicReference {
   readonly topicId?: string | undefined;
 }
 
-/** The topic that the request was authorized for, as it was then. It may have been deleted since. */
+/**
+ * The topic that the request was authorized for, as it was then. It may have been deleted since.
+ * Hot paths use this instead of `findTopic`, because it saves two calls: they look its partitions up by its id.
+ */
 export function topicAtArrival(
   { arrival }: RequestContext,
   reference: TopicReference,

@@ -10,9 +10,9 @@ export const TENANT_MUTANTS: readonly Mutant[] = [
     name: "a tenant's request finds a topic that was created while it waited",
     ...inSimulation,
     file: 'src/handlers/topics.ts',
-    find: 'const topic = topicAtArrival(context, reference);',
+    find: "return arrival.topicsByName.get(reference.name ?? reference.topic ?? '');",
     replace:
-      'const topic = topicAtArrival({ ...context, arrival: context.broker.metadata.image }, reference);',
+      "return arguments[0].broker.metadata.image.topicsByName.get(reference.name ?? reference.topic ?? '');",
   },
   {
     name: "a tenant's deletion of an unknown topic id is forwarded",
@@ -71,7 +71,7 @@ export const TENANT_MUTANTS: readonly Mutant[] = [
     ...withOldMetadata,
     rule: 'producers write each batch once',
     file: 'src/handlers/access/produce.ts',
-    find: 'errorCode === ErrorCode.UNKNOWN_TOPIC_ID',
+    find: 'isRetried(errorCode)',
     replace: 'false',
   },
   {
