@@ -40,9 +40,10 @@ const isWritingCall = peerCall({
 /** KafkaJS ends at v7. The versions before record batches are converted, and are not forwarded. */
 export const isOldProduce = (apiVersion: number): boolean => apiVersion <= 7 && apiVersion >= 3;
 
-const HOLD_MS_MAX = 1_000;
+/** A stopping broker ends its hold much sooner, unless it is short of CPU time or dies. */
+const HOLD_MS_MAX = 3_000;
 /** Covers a whole hold. */
-const WRITING_MS = 2 * HOLD_MS_MAX;
+const WRITING_MS = HOLD_MS_MAX + 1_000;
 const CALL_TIMEOUT_MS = 1_000;
 /** The last one of KafkaJS. */
 const METADATA_VERSION_MAX = 6;

@@ -6,6 +6,7 @@ import type { OldProducers } from '../handlers/handler';
 import type { MonotonicClock } from '../host/host';
 import type { Connection } from './connection';
 
+/** The durations below are counted in checks, so that time in which this process did not run does not count. */
 const CHECK_MS = 5;
 /** Even a busy client has sent its next request by then, unless it waits for another broker. */
 const QUIET_MS = 150;
@@ -16,7 +17,35 @@ const GAP_MS = 10;
 const HOLD_MS = 500;
 /** Time for a client to close its side, after which no more requests are expected. */
 const CLOSING_MS = 500;
-export const DISMISSAL_MS_MAX = 4_000;
+
+/** By the clock. With a usual handover, the stop ends within the 10 s after which container runtimes kill a process. */
+export const DISMISSAL_MS_MAX = 7_000;
+
+class Dismissal {
+  isEnded = false;
+  #lastActiveMs = -1;
+  /** Since the last activity, or since the end of the stream. */
+  #quietMs = 0;
+
+  constructor(readonly connection: Connection) {}
+
+  get isOver(): boolean {
+    const { info, isClosed } = this.connection;
+    return info.oldProducer!.forwarder.isIdle && (isClosed || (this.isEnded && this.#quietMs >= CLOSING_MS));
+  }
+
+  check(elapsedMs: number): void {
+    const { info, isClosed, isEmpty, lastActiveMs, unsentSizeBytes } = this.connection;
+    this.#quietMs = isEmpty && lastActiveMs === this.#lastActiveMs ? this.#quietMs + CHECK_MS : 0;
+    this.#lastActiveMs = lastActiveMs;
+    if (this.isEnded || isClosed || unsentSizeBytes > 0) return;
+    const { expectsResponses, mayQueue } = info.oldProducer!;
+    if (expectsResponses && this.#quietMs < (mayQueue || elapsedMs < PATIENCE_MS ? QUIET_MS : GAP_MS)) return;
+    this.isEnded = true;
+    this.#quietMs = 0;
+    this.connection.endWriting();
+  }
+}
 
 /** Call it when the listeners are closed. The connections that are still open afterwards are left to the caller. */
 export async function dismissOldProducers(
@@ -24,33 +53,17 @@ export async function dismissOldProducers(
   oldProducers: Pick<OldProducers, 'holdElsewhere'>,
   clock: MonotonicClock,
 ): Promise<void> {
-  const startMs = clock.nowMs();
-  const endedMs = new Map<Connection, number>();
-  const mayEnd = ({ info, isEmpty, lastActiveMs, unsentSizeBytes }: Connection, nowMs: number): boolean => {
-    const { expectsResponses, mayQueue } = info.oldProducer!;
-    if (unsentSizeBytes > 0) return false;
-    const quietMs = mayQueue || nowMs - startMs < PATIENCE_MS ? QUIET_MS : GAP_MS;
-    return !expectsResponses || (isEmpty && nowMs - lastActiveMs >= quietMs);
-  };
-  const hasLeft = (connection: Connection, nowMs: number): boolean => {
-    if (!connection.info.oldProducer!.forwarder.isIdle) return false;
-    const closingMs = nowMs - (endedMs.get(connection) ?? nowMs);
-    return connection.isClosed || (connection.isEmpty && closingMs >= CLOSING_MS);
-  };
-  const endQuietUntil = async (untilMs: number): Promise<void> => {
-    for (let nowMs = clock.nowMs(); nowMs < untilMs; nowMs = clock.nowMs()) {
-      for (const connection of connections) {
-        if (connection.isClosed || endedMs.has(connection) || !mayEnd(connection, nowMs)) continue;
-        endedMs.set(connection, nowMs);
-        connection.endWriting();
-      }
-      if (connections.every((connection) => hasLeft(connection, nowMs))) return;
-      await new Promise<void>((resolve) => clock.after(CHECK_MS, resolve));
-    }
-  };
+  const deadlineMs = clock.nowMs() + DISMISSAL_MS_MAX;
+  const dismissals = connections.map((connection) => new Dismissal(connection));
   oldProducers.holdElsewhere(true);
-  await endQuietUntil(startMs + HOLD_MS);
+  for (let elapsedMs = 0; clock.nowMs() < deadlineMs; elapsedMs += CHECK_MS) {
+    for (const dismissal of dismissals) dismissal.check(elapsedMs);
+    if (dismissals.every(({ isOver }) => isOver)) break;
+    if (elapsedMs === HOLD_MS) {
+      oldProducers.holdElsewhere(false);
+      for (const { connection, isEnded } of dismissals) connection.info.oldProducer!.mustLeave = !isEnded;
+    }
+    await new Promise<void>((resolve) => clock.after(CHECK_MS, resolve));
+  }
   oldProducers.holdElsewhere(false);
-  for (const connection of connections) connection.info.oldProducer!.mustLeave = !endedMs.has(connection);
-  await endQuietUntil(startMs + DISMISSAL_MS_MAX);
 }

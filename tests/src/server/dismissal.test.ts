@@ -67,7 +67,7 @@ test('a client that ignores the error does not prevent the stop', async () => {
   const startMs = scheduler.nowMs;
   await stopDuring(cluster, async (text) => {
     first.send(text);
-    await cluster.pass(5);
+    await cluster.pass(8);
     return !first.client.isClosed;
   });
   expect(scheduler.nowMs - startMs).toBeLessThan(DISMISSAL_MS_MAX + 1_000);
@@ -81,7 +81,7 @@ test('a request that crosses the end of the stream is stored', async () => {
   void cluster.broker(1).stop();
   await cluster.untilTrue(() => cluster.broker(1).services.metadata.image.brokers.get(1)!.isFenced);
   // The broker closes the connection about now, which the client learns 30 ms later.
-  await cluster.pass(60);
+  await cluster.pass(200);
   first.send('b');
   await cluster.stop(1);
   expect([first.client.frames.length, await cluster.read()]).toEqual([1, 'a b']);
