@@ -84,6 +84,9 @@ seeded nightly/faults chaos-storage 900 suites 'npm run -s chaos -- storage' '--
 # Its producers never pause, so nothing runs beside it.
 seeded nightly/rivals chaos-rivals 3000 suites 'npm run -s chaos -- rivals' '--takeovers 200 --replacements 3 --faults 2 --seed 1' '--takeovers 5000 --replacements 60 --pauses 12 --faults 27 --seed $SEED'
 
+# The gate leaves out the producers that an overloaded machine can make lose records in a stop.
+seeded nightly/faults chaos-kafkajs 1500 one 'npm run -s chaos -- kafkajs' '--rounds 2 --events restart,reassignment --producers "plain|^batches.*idempotent"' '--rounds 30'
+
 # It needs both cores: the clients have their default timeouts.
 step nightly/clients crowd 900 one 'npm run -s soak -- crowd --short'
 step nightly/clients restarts 1800 one 'npm run -s bench -- restarts --signals TERM,KILL'
@@ -203,7 +206,7 @@ when 'storage/' "${product[@]}" sim-storage sim-storage-descriptors sim-general 
 when 'raft/|src/(partition|cluster|metadata)/' "${product[@]}" sim-{raft,partition,links,general,brokers,liveness,operator} upgrade cost
 when 'src/(base|host)/' "${with_clients[@]}" package sim-general chaos-storage fsync cost
 when 'src/broker/' "${with_clients[@]}" sim-{general,brokers,liveness,operator} upgrade cost
-when 'src/(handlers|server|quotas|old-formats)/' "${with_clients[@]}" sim-general cost
+when 'src/(handlers|server|quotas|old-formats)/' "${with_clients[@]}" sim-general chaos-kafkajs cost
 when 'src/(server|security)/' "${with_clients[@]}" fuzz-unauthenticated
 when 'src/(coordinator|share|replicated)/' "${with_clients[@]}" sim-{general,brokers,transactions,shares} chaos-rivals upgrade cost
 when 'src/config/' "${product[@]}" configs
@@ -227,7 +230,7 @@ when 'tests/fuzz/|tests/protocol/(.*/)?testdata/' "${everywhere[@]}" fuzz fuzz-u
 when 'tests/sim/|tests/storage/[^.]*[.]ts$' "${product[@]}" sim-{brokers,general,shares,storage,liveness,operator,copies,mirror,registry,partition}
 when 'tests/(raft|src/cluster|src/coordinator/transaction)/[^.]*[.]ts$' sim-{raft,links,transactions}
 when 'tests/src/migration/common/[^.]*[.]ts$' sim-copies sim-mirror
-when 'tests/(chaos|sync-proof)/' "${everywhere[@]}" upgrade fsync chaos-storage chaos-rivals
+when 'tests/(chaos|sync-proof)/' "${everywhere[@]}" upgrade fsync chaos-storage chaos-rivals chaos-kafkajs
 when 'tests/differential/' "${everywhere[@]}" configs differential
 when 'tests/bench/' "${everywhere[@]}" cost
 when 'tests/(mutants|soak)/' "${everywhere[@]}"

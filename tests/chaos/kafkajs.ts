@@ -1,10 +1,10 @@
 /**
  * KafkaJS producers of many kinds write to one cluster while its operator works on it.
  *
- *   npm run chaos -- kafkajs [--rounds 4] [--events restart,reassignment,rebalance,kill] [--producers TEXT]
+ *   npm run chaos -- kafkajs [--rounds 4] [--events restart,reassignment,rebalance,kill] [--producers REGEX]
  *                            [--program PATH] [--from PATH] [--kafka]
  *
- * Each event happens `--rounds` times, to each broker in turn. `--producers` selects the kinds whose names contain the text.
+ * Each event happens `--rounds` times, to each broker in turn. `--producers` selects the kinds whose names match.
  * The run fails if planned work loses a record that `send()` has reported as written, or if a move between running brokers
  * duplicates one of an idempotent producer. These options only measure: `--program` runs another build's `pyralog.js`, `--from` upgrades from one
  * in the first restarts, and `--kafka` runs Apache Kafka, which has no rebalance.
@@ -119,7 +119,7 @@ async function run(subject: Subject): Promise<void> {
   await createProducersTopics(cluster);
   const steps = new Set<string>();
   let current = 'start';
-  const applications = KINDS.filter(({ name }) => name.includes(options.producers ?? '')).map(
+  const applications = KINDS.filter(({ name }) => new RegExp(options.producers ?? '').test(name)).map(
     (kind) => new Application(kind, subject.addresses.split(','), () => current),
   );
   assert.ok(applications.length > 0, '--producers: no kind has such a name');
