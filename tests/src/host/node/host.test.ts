@@ -69,7 +69,7 @@ const eachTurnUntil = (description: string, isDone: () => boolean) =>
   waitUntil(description, isDone, { intervalMs: 0 });
 
 // Clients resolve `localhost` to either family, and would be refused at an address that is left out.
-test('a listener binds every address of its host', async () => {
+test('a listener on localhost binds both families', async () => {
   const listening = (name: string): Promise<Listener> =>
     new Promise((resolve, reject) => {
       host.network.listen(
@@ -80,9 +80,7 @@ test('a listener binds every address of its host', async () => {
     });
   const listener = await listening('localhost');
   opened.push(() => listener.close(() => {}));
-  const addresses = await new Promise<readonly string[]>((found) => host.network.lookup('localhost', found));
-  expect(addresses.length).toBeGreaterThan(0);
-  const reached = addresses.map(
+  const reached = ['127.0.0.1', '::1'].map(
     (address) =>
       new Promise<string>((resolve) => {
         const socket = connect(listener.port, address, () => resolve('reached'));
@@ -90,8 +88,10 @@ test('a listener binds every address of its host', async () => {
         opened.push(() => socket.destroy());
       }),
   );
-  // A machine may name an address that it does not have.
-  for (const response of await Promise.all(reached)) expect(response).toMatch(/^(reached|EADDRNOTAVAIL)$/);
+  // A machine may lack IPv6.
+  expect((await Promise.all(reached)).join()).toMatch(
+    /^reached,(?:reached|EADDRNOTAVAIL|EAFNOSUPPORT|ENETUNREACH)$/,
+  );
   expect(await new Promise((found) => host.network.lookup('0:0:0:0:0:0:0:1', found))).toEqual(['::1']);
 });
 
