@@ -28,6 +28,8 @@ export async function startAdminCluster(): Promise<AdminCluster> {
           'node.id': String(nodeId),
           listeners: `PLAINTEXT://${address(nodeId, 0)},CONTROLLER://${address(nodeId, 1)},SASL_PLAINTEXT://${address(nodeId, 2)}`,
           'controller.listener.names': 'CONTROLLER',
+          'listener.security.protocol.map':
+            'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT',
           'controller.quorum.voters': `1@${address(1, 1)},2@${address(2, 1)}`,
           'sasl.enabled.mechanisms': 'PLAIN',
           'listener.name.sasl_plaintext.plain.sasl.jaas.config': `${PLAIN} user_alice="secret";`,

@@ -31,6 +31,7 @@ function setUp(settings: Record<string, string> = {}, text = '') {
   };
   const files = { ...host.files, read: () => Buffer.from(provider.text) };
   const config = defaultBrokerConfig({
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT',
     [JAAS]: jaas('clientId="a" clientSecret="b" scope="x y"'),
     [HANDLER]: `${PACKAGE}.OAuthBearerLoginCallbackHandler`,
     [URL_KEY]: 'https://idp.test/token',
@@ -178,6 +179,7 @@ describe('the endpoint', () => {
     const { host } = new SimulatedMachine(createWorld(1));
     const files = { ...host.files, read: () => Buffer.from(certificateText('ca')) };
     const config = defaultBrokerConfig({
+      'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT',
       [HANDLER]: `${PACKAGE}.OAuthBearerLoginCallbackHandler`,
       ...settings,
     });
