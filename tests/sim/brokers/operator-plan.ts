@@ -6,6 +6,7 @@ import { missPromotion } from './missed-promotion';
 import { restoreOnlyVoter, splitBrokers, stopControllers } from './old-settings';
 import { moveOverwrittenLog } from './overwritten-log';
 import { brokerIdsOf, type Episode, type Plan } from './plan';
+import { workBesideKafkaJs } from './planned-work';
 import { capOneBroker } from './refused-cap';
 import { rollBackBroker } from './rollback';
 import { upgradeBroker } from './upgrade';
@@ -24,6 +25,7 @@ function drawEpisodes(plan: Plan, random: SeededRandom): Episode[] {
     [stopControllers, 0.3],
     [splitBrokers, 0.5],
     [restoreOnlyVoter, 0.5],
+    [workBesideKafkaJs, 0.2],
   ];
   return chances.filter(([, chance]) => random.chance(chance)).map(([episode]) => episode);
 }

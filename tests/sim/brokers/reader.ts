@@ -151,7 +151,8 @@ export class Reader extends SimulatedClient {
       isCommittedOnly,
       clockMsMax: this.scene.clockMsMax,
     });
-    if (isCommittedOnly) this.scene.transactions.read(ledger, records, responded.abortedTransactions ?? []);
+    if (isCommittedOnly)
+      this.scene.transactions.read(ledger, records, responded.abortedTransactions ?? [], offset);
     await this.#neverLess(at, logStartOffset, highWatermark, follows);
     return { nextOffset, startOffset: logStartOffset, highWatermark, records };
   }

@@ -6,6 +6,7 @@ import { batchPositions, isControl, isTransactional, producerIdOf, recordsOf } f
 import { check } from '../violation';
 import { type AbortedRange, SKIPPED_BY } from './aborted-lists';
 import type { Commit } from './commits';
+import { asKafkaJsReads } from './kafkajs-consumer';
 import { nameOf, type PartitionLedger } from './ledger';
 
 /** `open`: a commit was asked for, with an unknown outcome. */
@@ -98,7 +99,14 @@ export class TransactionLedger {
   }
 
   /** A reader of committed data got these records. */
-  read({ name }: PartitionLedger, records: Buffer, aborted: readonly AbortedRange[]): void {
+  read(
+    { name }: PartitionLedger,
+    records: Buffer,
+    aborted: readonly AbortedRange[],
+    fetchOffset: number,
+  ): void {
+    for (const [record, isDelivered] of asKafkaJsReads(records, aborted, fetchOffset))
+      this.of(nameOf(record))?.seen(isDelivered, `${name} at ${record.offset}, read as by KafkaJS`);
     for (const [consumer, skippedBy] of Object.entries(SKIPPED_BY)) {
       const skipped = skippedBy(records, aborted);
       for (const at of batchPositions(records)) {
