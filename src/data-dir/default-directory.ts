@@ -31,7 +31,9 @@ export function defaultDirectory(own = DEFAULT_DIRECTORY, ofKafka = KAFKA_DIRECT
  * @returns The error; null if the value is plausible, or its directories exist.
  */
 export function misreadDirectory(key: string, value: string): string | null {
-  const hasQuotes = listElements(value).some((path) => /^["'`“”„‘’]|["`“”‘’']$/.test(path));
+  const hasQuotes = listElements(value).some((path) =>
+    /^["'`\u201c\u201d\u201e\u2018\u2019]|["`\u201c\u201d\u2018\u2019']$/.test(path),
+  );
   const hasComment = /\s(?:[#;!]|\/\/)/.test(value) || value.startsWith('#');
   if (!(hasQuotes || hasComment) || listElements(value).every((path) => existsSync(path))) return null;
   const [what, them] = hasComment ? ['comment', 'it'] : ['quotes', 'them'];
