@@ -25,8 +25,8 @@ export interface SequencedBatch {
   readonly producerEpoch: number;
   readonly baseSequence: number;
   readonly recordCount: number;
-  /** If the batch is too large, its client sends the records again in smaller batches. */
-  readonly mayBeSplit: boolean;
+  /** Of its client, which may split a batch that is too large. */
+  readonly softwareName?: string | undefined;
 }
 
 /** The rejections of one epoch of a producer in one partition. */
@@ -85,8 +85,7 @@ export function sequencedBatch(
   if (baseSequence < 0) return null;
   const producerEpoch = producerEpochOf(records, 0);
   const recordCount = recordCountOf(records, 0);
-  const mayBeSplit = recordCount > 1 && splitsBatches(softwareName);
-  return { topic, index, producerId, producerEpoch, baseSequence, recordCount, mayBeSplit };
+  return { topic, index, producerId, producerEpoch, baseSequence, recordCount, softwareName };
 }
 
 export class RejectedBatches {
@@ -129,7 +128,8 @@ export class RejectedBatches {
     const isOutOfOrder = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     if (isOutOfOrder && batch.baseSequence > 0) return;
     this.#forgetIfQuiet();
-    const isSplit = errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.mayBeSplit;
+    const isSplit =
+      errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.recordCount > 1 && splitsBatches(batch.softwareName);
     if (isOutOfOrder || isSplit || isRetried(errorCode)) this.#expect(batch);
     else this.#giveUp(batch);
   }

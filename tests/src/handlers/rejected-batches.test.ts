@@ -39,7 +39,6 @@ describe('the rule', () => {
       producerEpoch: 0,
       baseSequence,
       recordCount: 1,
-      mayBeSplit: false,
       ...others,
     });
     const reject = (sequence: number, others = {}, errorCode: number = ErrorCode.KAFKA_STORAGE_ERROR): void =>
