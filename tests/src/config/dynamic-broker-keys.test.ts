@@ -116,8 +116,8 @@ test('ignores and reports settings that contradict the file', () => {
     'Invalid value many for configuration max.connections: Not a number of type INT',
   ]);
   expect([live.config.connectionsMax, live.config.value('log.retention.ms')]).toEqual([7, '5']);
-  expect(live.apply(dynamic({ 'max.connections.per.ip': '0', 'max.connections': '9' }))).toEqual([
-    expect.stringContaining('nobody could connect'),
-  ]);
-  expect([live.config.connectionsMax, live.config.value('log.retention.ms')]).toEqual([7, '5']);
+  const conflicting = { 'max.connections.per.ip': '0', 'max.connections': '9', 'log.retention.ms': '6' };
+  expect(live.apply(dynamic(conflicting))).toEqual([expect.stringContaining('nobody could connect')]);
+  // The retention applies anyway, because the file's might delete more.
+  expect([live.config.connectionsMax, live.config.value('log.retention.ms')]).toEqual([7, '6']);
 });
