@@ -106,7 +106,7 @@ async function checkFailure(tab: Tab, broker: ConsoleBroker, database: Postgres)
   await database.run(`ALTER TABLE people ALTER COLUMN name SET NOT NULL`);
   await database.run(`INSERT INTO people VALUES (31, 'Tony', 1, NULL)`);
   await tab.visit('overview');
-  await tab.sees('.problems', /Connector avro has stopped: task 0 has failed: .*incompatible/);
+  await tab.sees('.problems', /Connector avro[\s\S]*has stopped: task 0 has failed: .*incompatible/);
   await tab.sees('.timeline', 'Rejected a schema for subject avro.public.people-value');
   await tab.inspect('overview-failure');
   await broker.process.waitForLog(

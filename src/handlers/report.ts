@@ -15,6 +15,7 @@ import type { RequestContext } from './handler';
 import { withoutHiddenSettings } from './hidden-settings';
 import { holdCompaction, pauseCommits, reportBatches, reportMetadata } from './report-backup';
 import { reportClients } from './report-clients';
+import { reportOutages } from './report-outages';
 import { reportProblems } from './report-problems';
 import { explainDisk, explainShares, explainTopic, ledReplicas, reportTransactions } from './report-replicas';
 import { reportVerifiedTopics, reportVerifyStep } from './report-verification';
@@ -60,6 +61,7 @@ function reportMemory({ broker }: RequestContext): MemoryReport {
 const reporters: Reporters = {
   events: reportEvents,
   problems: reportProblems,
+  outages: (_query, context) => reportOutages(context),
   identity: (_query, { broker, connection }) => ({
     clusterId: broker.metadata.image.clusterId,
     nodeId: broker.nodeId,

@@ -93,6 +93,7 @@ function bounded(occurrence: Occurrence): Occurrence {
     user: user && cut(user, NAME_LENGTH_MAX),
     cause: cut(cause, TEXT_LENGTH_MAX),
     remedy: cut(remedy, TEXT_LENGTH_MAX),
+    commands: isCut ? undefined : occurrence.commands,
   };
 }
 
@@ -106,7 +107,7 @@ export class ProblemLog {
     private readonly host: Pick<Host, 'brokerTime' | 'monotonic'>,
     private readonly logger: EventLogger,
     /** The codes that the operator has silenced. */
-    private readonly silenced: () => readonly string[] = () => [],
+    readonly silenced: () => readonly string[] = () => [],
   ) {}
 
   note(unbounded: Occurrence): void {

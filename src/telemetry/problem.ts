@@ -1,8 +1,9 @@
 /** A mistake of a client, with its cause and its remedy. Brokers of several versions share these types. */
+import { type Command, suggestedCommand, withOptions } from '../text/command-line';
 import { visibleName } from '../text/printable';
 
 export interface ProblemSubject {
-  readonly type: 'topic' | 'group' | 'transaction' | 'listener' | 'cluster';
+  readonly type: 'topic' | 'group' | 'transaction' | 'connector' | 'listener' | 'cluster';
   /** For the cluster: empty, or the setting that is at fault. */
   readonly name: string;
 }
@@ -37,7 +38,53 @@ export interface Problem extends ProblemClient {
   /** Whole sentences. They contain names that clients chose, so escape them for the page or the terminal. */
   readonly cause: string;
   readonly remedy: string;
+  /** Those in `remedy` that name its subject. Each is between backticks there, or at the end. */
+  readonly commands?: readonly Command[] | undefined;
+  /** Where a group is stuck. A client that may read the topic finds out which record is there. */
+  readonly position?: {
+    readonly partition: number;
+    readonly offset: number;
+    readonly readsCommitted: boolean;
+  };
 }
+
+/** A remedy that ends with a command. @param lead  Such as `Only if it is not needed, run:`. */
+export function remedyWith(lead: string, command: Command): Pick<Problem, 'remedy' | 'commands'> {
+  const line = suggestedCommand(...command) ?? `pyralog ${command[0]} --help`;
+  return { remedy: `${lead} ${line}`, commands: [command] };
+}
+
+/** The commands that remedies suggest whatever their subject. */
+const GENERAL_COMMANDS: readonly Command[] = [
+  ['cluster status', []],
+  ['explain', [], ['--disk']],
+  ['health', []],
+  ['quota list', []],
+  ['transaction list', [], ['--state', 'Ongoing']],
+];
+
+/** Makes the commands of a remedy reach the cluster that has the problem. */
+export const withConnection = (problem: Problem, options: readonly string[]): Problem => ({
+  ...problem,
+  remedy: withOptions(problem.remedy, [...(problem.commands ?? []), ...GENERAL_COMMANDS], options),
+});
+
+/** Something that a client has found to be so at this moment. */
+export const currentProblem = (
+  nowMs: number,
+  problem: Pick<Problem, 'code' | 'severity' | 'subject' | 'cause' | 'remedy'> & Partial<Problem>,
+): Problem => ({
+  clientId: null,
+  address: null,
+  user: null,
+  request: null,
+  error: null,
+  count: 1,
+  firstAtMs: nowMs,
+  lastAtMs: nowMs,
+  nodeIds: [],
+  ...problem,
+});
 
 export interface ProblemQuery {
   topic?: string;
@@ -67,10 +114,10 @@ export const problemKey = ({
 export const worstFirst = (problems: Iterable<Problem>): Problem[] =>
   mergedBy(problemKey, problems).sort(
     (left, right) =>
-      rankOf(left) - rankOf(right) || right.count - left.count || right.lastAtMs - left.lastAtMs,
+      severityRank(left) - severityRank(right) || right.count - left.count || right.lastAtMs - left.lastAtMs,
   );
 
-const rankOf = ({ severity }: Problem): number => ['error', 'warning', 'note'].indexOf(severity);
+export const severityRank = ({ severity }: Problem): number => ['error', 'warning', 'note'].indexOf(severity);
 
 export const isNote = ({ severity }: Problem): boolean => severity === 'note';
 
@@ -89,7 +136,7 @@ function mergedBy(keyOf: (problem: Problem) => string, problems: Iterable<Proble
 }
 
 const merge = (left: Problem, right: Problem): Problem => ({
-  ...((rankOf(left) - rankOf(right) || right.lastAtMs - left.lastAtMs) > 0 ? right : left),
+  ...((severityRank(left) - severityRank(right) || right.lastAtMs - left.lastAtMs) > 0 ? right : left),
   count: left.count + right.count,
   firstAtMs: Math.min(left.firstAtMs, right.firstAtMs),
   nodeIds: [...new Set([...left.nodeIds, ...right.nodeIds])],

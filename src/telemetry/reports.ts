@@ -16,6 +16,8 @@ export interface Reports {
   events: { query: EventQuery; report: BrokerEvent[] };
   /** Worst first. Since 0.6.0. */
   problems: { query: ProblemQuery; report: Problem[] };
+  /** Concerns the whole cluster. Since 0.8.0. */
+  outages: { query: object; report: OutagesReport };
   /** Since 0.6.0. */
   identity: { query: object; report: IdentityReport };
   /** See `IdFloors`; 0 if the broker's data has never gone back in time. Since 0.8.0. */
@@ -68,6 +70,17 @@ export interface Reports {
     report: (readonly [name: string, id: string, partitions: number])[] | null;
   };
   'verify-step': { query: { topicId: string; partition: number } & VerifyRange; report: VerifyStep | null };
+}
+
+export interface OutagesReport {
+  /** Those that are down or unfit. The reason needs Describe on the cluster. */
+  readonly brokers: readonly { readonly id: number; readonly unfitMessage: string | null }[];
+  /** `count` partitions of the topic have this problem. Without Describe on the cluster, only a missing leader counts. */
+  readonly partitions: readonly { topic: string; count: number; takesWrites: boolean; message: string }[];
+  /** The user may not read all topics, or not describe the cluster. */
+  readonly isRestricted: boolean;
+  /** The value of `explain.silenced.codes`, for the problems that a client finds. */
+  readonly silencedCodes: readonly string[];
 }
 
 /** Tells a client whom it has reached. */

@@ -1,9 +1,9 @@
 /** `explain` without a subject: everything that may show why a test has failed. */
 
 import { listGroups } from '../client/admin/groups';
-import { gatherProblems } from '../client/admin/reports';
 import { listTransactions } from '../client/admin/transactions';
 import type { Cluster } from '../client/cluster';
+import { clientProblems } from '../client/status/client-problems';
 import { eventLines, explain, latestEvents } from '../client/status/explain';
 import { problemLines } from '../client/status/problem-lines';
 import { closureSentence } from '../telemetry/causes';
@@ -57,7 +57,7 @@ export async function problemSection(
   cluster: Cluster,
   events: readonly BrokerEvent[] = [],
 ): Promise<string[]> {
-  const { notes, problems } = await gatherProblems(cluster, { notes: 'included' });
+  const { notes, problems } = await clientProblems(cluster, {});
   const shown = events.flatMap(({ cause }) => (cause?.type === 'closure' ? closureSentence(cause) : []));
   const unlisted = [...problems, ...notes].filter(({ cause }) => !shown.includes(cause));
   return section('problems', problemLines(unlisted));

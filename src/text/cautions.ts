@@ -7,4 +7,4 @@ export const SEEK_CAUTION =
   'Moving a group forward skips records, and moving it back repeats them, so do that only if the application can accept it.';
 
 export const NEW_GROUP_CAUTION =
-  'A new group has no offsets, so it skips or repeats records unless you set them first with `pyralog group seek`.';
+  'A new group has no offsets, so it skips or repeats records unless you set them first (see `pyralog group seek --help`).';

@@ -46,6 +46,8 @@ const visibleShellWord = (word: string): string =>
     ? shellWord(word)
     : `$'${word.replace(/['\\]/g, '\\$&').replace(INVISIBLE, octalBytes)}'`;
 
+const visibleLine = (words: readonly string[]): string => words.map(visibleShellWord).join(' ');
+
 /** Two commands of this length fit into the remedy of a problem, which is cut if it is too long. */
 const SUGGESTION_LENGTH_MAX = 400;
 
@@ -61,6 +63,24 @@ export function suggestedCommand(
 ): string | null {
   const words = commandWords(command, names, options);
   if (words.some((word) => word.includes('\0') || word.length > SUGGESTION_LENGTH_MAX)) return null;
-  const line = words.map(visibleShellWord).join(' ');
+  const line = visibleLine(words);
   return line.length > SUGGESTION_LENGTH_MAX ? null : line;
+}
+
+/** The arguments of `suggestedCommand`. */
+export type Command = readonly [command: string, names: readonly string[], options?: readonly Word[]];
+
+/** Adds options, such as those that reach the cluster, to each of these commands where the text suggests it. */
+export function withOptions(text: string, commands: readonly Command[], added: readonly string[]): string {
+  const lines = new Map<string, string>();
+  for (const [command, names, options = []] of commands) {
+    const line = suggestedCommand(command, names, options);
+    if (line !== null) lines.set(line, visibleLine(commandWords(command, names, [...options, ...added])));
+  }
+  if (lines.size === 0) return text;
+  // One pass with the longest first, because a name in one command may look like another command.
+  const escaped = [...lines.keys()]
+    .sort((left, right) => right.length - left.length)
+    .map((line) => line.replace(/[^\w ]/g, '\\$&'));
+  return text.replace(new RegExp(`(?:${escaped.join('|')})(?=$|\`)`, 'g'), (line) => lines.get(line)!);
 }

@@ -401,7 +401,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'src/services/rest': ['.', 'consumer', 'routing', 'v2', 'v3', 'api'],
   'src/http': ['.', 'security'],
   'src/services/admin': ['metrics', '.'],
-  'src/client': ['.', 'admin', 'produce', 'consume', 'cdc', 'status', 'registry', 'perf'],
+  'src/client': ['.', 'admin', 'produce', 'consume', 'cdc', 'status', 'checks', 'registry', 'perf'],
   'src/services/registry': ['state', '.', 'routing', 'apicurio', 'api', 'validation', 'replicated'],
   'src/services/console/page': ['core', 'ui', 'records', 'views', '.'],
   'src/share': ['partition', '.'],

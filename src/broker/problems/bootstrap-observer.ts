@@ -25,7 +25,7 @@ interface Redirected extends Series {
   readonly advertised: string;
   /** When its requests began to follow each other closely. */
   burstMs: number;
-  /** It retries as a client does that wants to get further. A health check only repeats itself every few seconds. */
+  /** It looks for a coordinator, or keeps asking to create its topic as a producer does. A health check does neither. */
   isTrying: boolean;
 }
 
@@ -66,14 +66,14 @@ export class BootstrapObserver implements Observer {
     Metadata: (request: MetadataRequest, { topics }: MetadataResponse, context: RequestContext): void => {
       // A client that lists everything, or whose topic is missing, has no reason to connect.
       if (request.topics?.length && topics.some(({ errorCode }) => errorCode === 0))
-        this.#noteRedirection(context);
+        this.#noteRedirection(context, context.header.apiVersion >= 4 && request.allowAutoTopicCreation);
       const topic = topics[0];
       const isPoll = request.allowAutoTopicCreation && request.topics?.length === 1 && topic?.errorCode === 0;
       if (isPoll && topic.partitions.every(({ leaderId }) => leaderId >= 0))
         this.#notePoll(topic.name!, topic.partitions.length, context);
     },
     FindCoordinator: (_request: unknown, _response: unknown, context: RequestContext): void =>
-      this.#noteRedirection(context),
+      this.#noteRedirection(context, false),
   };
 
   round(nowMs: number): boolean {
@@ -114,7 +114,7 @@ export class BootstrapObserver implements Observer {
     }
   }
 
-  #noteRedirection({ broker, connection, header }: RequestContext): void {
+  #noteRedirection({ broker, connection, header }: RequestContext, asksToCreate: boolean): void {
     const { activity, listenerName: listener, localAddress, localPort } = connection;
     if (
       listener === IN_PROCESS_LISTENER ||
@@ -141,7 +141,8 @@ export class BootstrapObserver implements Observer {
       isTrying: false,
     };
     if (nowMs - series.lastMs > BURST_PAUSE_MS_MAX) series.burstMs = nowMs;
-    series.isTrying ||= header.apiKey !== METADATA_KEY || nowMs - series.burstMs >= REDIRECTED_MS;
+    series.isTrying ||=
+      header.apiKey !== METADATA_KEY || (asksToCreate && nowMs - series.burstMs >= REDIRECTED_MS);
     series.count++;
     series.lastMs = nowMs;
     remember(this.#redirected, key, series);
@@ -219,11 +220,13 @@ export class BootstrapObserver implements Observer {
       {
         ...client,
         code: 'waiting-for-partition',
+        // A health check sends the same requests.
+        isNote: true,
         subject: { type: 'topic', name: topic },
         request: 'Metadata',
-        cause: `The client keeps asking for the metadata of the topic, and sends nothing else. It probably waits for a partition that does not exist: the topic has ${counted(partitionCount, 'partition')}, numbered from 0.`,
+        cause: `The client keeps asking for the metadata of the topic, and sends nothing else. Unless it is a health check, it probably waits for a partition that does not exist: the topic has ${counted(partitionCount, 'partition')}, numbered from 0.`,
         remedy:
-          'Correct the number of the partition, or add partitions with `pyralog topic add-partitions`, which moves keys to other partitions for good. Otherwise check that the client reaches the advertised address of each broker.',
+          'Correct the number of the partition, or add partitions (see `pyralog topic add-partitions --help`), which moves keys to other partitions for good. Otherwise check that the client reaches the advertised address of each broker.',
       },
       0,
     );

@@ -39,7 +39,7 @@ export class ClientWatch implements ClientEvents, Watch {
   readonly onResponse: ClientEvents['onResponse'][number][] = [];
   readonly #observers: readonly Observer[];
   readonly #evidence: EvidenceSource;
-  readonly #responses = new ResponseProblems();
+  readonly #responses: ResponseProblems;
   #round = 0;
   #timer: Timer | null = null;
   #isClosed = false;
@@ -51,6 +51,7 @@ export class ClientWatch implements ClientEvents, Watch {
   ) {
     const starts = new StartObserver(this);
     const groups = new GroupObserver(this);
+    this.#responses = new ResponseProblems((group) => groups.noteOverrun(group));
     const others = [BootstrapObserver, TopicObserver, TransactionObserver].map((Kind) => new Kind(this));
     this.#observers = [starts, groups, new PollObserver(this, groups), ...others];
     this.#evidence = new EvidenceSource(services, peers, starts);
@@ -82,7 +83,7 @@ export class ClientWatch implements ClientEvents, Watch {
       subject: { type: 'cluster', name: '' },
       request: name,
       cause: `The client exceeds its quota, so the broker has made it wait for ${throttleTimeMs} ms.`,
-      remedy: `Raise ${quota} with \`pyralog quota set\`, or reduce its load. \`pyralog quota list\` shows the limits.`,
+      remedy: `Raise ${quota} (see \`pyralog quota set --help\`), or reduce its load. \`pyralog quota list\` shows the limits.`,
       audience: 'operators',
     });
   }

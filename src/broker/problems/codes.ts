@@ -10,10 +10,28 @@ export const codeOfError = (name: string): string => name.toLowerCase().replaceA
 
 /** All other codes with their meanings, by the heading of their section. */
 export const OWN_CODES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'A connector does not deliver': {
+    'connector-degraded': 'A connector runs, but its data may not arrive.',
+    'connector-paused': 'A user has paused or stopped a connector.',
+    'connector-stopped': 'A connector or one of its tasks has failed, or no worker runs it.',
+    'connector-topic-differs': 'A topic lacks the settings that its source connector asks for.',
+  },
+  'A broker or a partition is at fault': {
+    'broker-unavailable': 'A broker is down or unfit.',
+    'disk-nearly-full': "Less than 5% of a broker's disk is free.",
+    'limit-nearly-reached':
+      'A broker has nearly reached a limit on memory, or has reached one on connections.',
+    'partition-at-risk': 'A partition takes writes, but fewer failures than intended would stop them.',
+    'partition-unavailable': 'A partition has no leader, or takes no writes for another reason.',
+    'size-cap-reached': 'log.total.retention.bytes has deleted records of a topic with unlimited retention.',
+    'slow-broker': "A broker's disk or CPU limit slows clients down.",
+  },
   'Records do not arrive': {
     'different-subscriptions': 'The members of a group subscribe to different topics.',
     'empty-similar-topic': 'A consumer waits on an empty topic, while one with a similar name has records.',
     'expired-on-arrival': 'Records have timestamps so old that retention deletes them at once.',
+    'frequent-rebalances': 'A group keeps rebalancing.',
+    'group-behind': 'A group with members has not read a record that is more than an hour old.',
     'idle-members': 'A group has more members than partitions.',
     'member-delays-rebalance': 'A rebalance waits for a connected member that has not joined it.',
     'member-disconnected': 'A group waits for a member that has disconnected without leaving.',
@@ -35,6 +53,7 @@ export const OWN_CODES: Readonly<Record<string, Readonly<Record<string, string>>
     'client-certificate-rejected': 'The certificate of a client is missing or not accepted.',
     'connection-closed': 'The broker has closed a connection for a reason that has no code of its own.',
     'controller-listener': 'A client uses a listener for controllers.',
+    'http-login-failed': 'An HTTP port has rejected credentials in the last five minutes.',
     'http-not-expected': 'A client speaks HTTP on a port for Kafka clients.',
     'request-too-large': 'A request exceeds socket.request.max.bytes, or is not a Kafka request.',
     'sasl-not-expected': 'A client uses SASL on a listener without it.',

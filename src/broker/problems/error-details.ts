@@ -20,16 +20,17 @@ import { CLUSTER_NAME, operationNames, Resource, resourceNames } from '../../sec
 import { principalText } from '../../security/principal';
 import type { Departure } from '../../telemetry/causes';
 import type { ClientActivity } from '../../telemetry/client-activity';
+import { remedyWith } from '../../telemetry/problem';
 import type { Hint, History, Occurrence } from '../../telemetry/problem-log';
 import { NEW_GROUP_CAUTION, SEEK_CAUTION } from '../../text/cautions';
-import { commandLine, optionWith, suggestedCommand } from '../../text/command-line';
+import { type Command, commandLine, optionWith, suggestedCommand } from '../../text/command-line';
 import { counted } from '../../text/counted';
 import { visibleName } from '../../text/printable';
 import { nearest } from '../../text/suggest';
 import { wrongUnitOf } from '../../text/time';
 import { rowOf } from './error-table';
 import type { Failure } from './failures';
-import { similarTopics } from './similar-topics';
+import { containingTopics, similarTopics } from './similar-topics';
 
 export interface FailedRequest {
   readonly apiName: string;
@@ -56,7 +57,10 @@ const untilCreated =
 const similarTopicHint =
   (broker: BrokerServices, topic: string) =>
   (seesTopic: (name: string) => boolean): Hint | null => {
-    const similar = similarTopics(topic, broker.metadata.image).find(({ name }) => seesTopic(name));
+    const { image } = broker.metadata;
+    const similar = [...similarTopics(topic, image), ...containingTopics(topic, image)].find(({ name }) =>
+      seesTopic(name),
+    );
     if (similar === undefined) return null;
     const collides = (collisionKey(topic) ?? topic) === collisionKey(similar.name);
     const otherwise =
@@ -143,8 +147,12 @@ function unknownTopic({
     return {
       ...lasting,
       cause: `The client uses partition ${partition}, but the topic has ${counted(count, 'partition')}, numbered from 0.`,
-      remedy:
-        'Correct the number of the partition, or add partitions with `pyralog topic add-partitions`, which moves keys to other partitions for good.',
+      ...(partition < 0
+        ? { remedy: 'Correct the number of the partition.' }
+        : remedyWith(
+            'Correct the number of the partition. Adding partitions moves keys to other partitions for good. Only if that does no harm, run:',
+            ['topic add-partitions', [topic], ['--total', partition + 1]],
+          )),
       isOver: partition < 0 ? undefined : untilCreated(broker, topic, partition),
     };
   }
@@ -158,7 +166,7 @@ function unknownTopic({
   return {
     ...lasting,
     cause: message ?? `The topic does not exist${why}.`,
-    remedy: `Correct the name, or create the topic: ${commandLine('topic create', [topic])}`,
+    ...remedyWith('Correct the name, or create the topic:', ['topic create', [topic]]),
     ...illegalName(topic),
     isNote: apiName === 'Metadata' && isSingle,
     hint: similarTopicHint(broker, topic),
@@ -200,12 +208,17 @@ function tooLarge(request: FailedRequest): Details {
   const { records, sizeBytes, text } = oversize;
   const place = [request.context.broker, request.failure.topic!, request.failure.partition!] as const;
   const cause = `Records are too large: ${text}.`;
+  const fix = remedyWith('Send smaller or compressed records, or raise the limit of the topic:', [
+    'topic alter',
+    [place[1]],
+    ['--set', `max.message.bytes=${sizeBytes}`],
+  ]);
   const batch = sizeBytes >= HEADER_SIZE_BYTES ? headerOf(records, 0) : null;
   if (batch === null || batch.producerId < 0 || batch.recordCount <= 1)
-    return { cause, isOver: untilLimitIsAbove(...place, sizeBytes) };
+    return { cause, ...fix, isOver: untilLimitIsAbove(...place, sizeBytes) };
   // The Java client splits such a batch, and sends the parts with the same sequence numbers.
   const last = { ...batch, lastSequence: lastSequenceOf(records, 0) };
-  return { cause, isConfirmed: afterResending, isOver: untilStored(...place, sizeBytes, last) };
+  return { cause, ...fix, isConfirmed: afterResending, isOver: untilStored(...place, sizeBytes, last) };
 }
 
 function fewReplicas({ context: { broker }, failure: { partition, topic } }: FailedRequest): Details {
@@ -268,7 +281,7 @@ function outOfRange({
   if (apiName.endsWith('OffsetCommit'))
     return {
       cause: 'The consumer committed an offset from a deleted topic of this name.',
-      remedy: `Restart the consumer. \`pyralog group seek\` chooses another position. ${SEEK_CAUTION}`,
+      remedy: `Restart the consumer. \`pyralog group seek --help\` says how to choose another position. ${SEEK_CAUTION}`,
     };
   if (apiName !== 'Fetch' || replica === undefined) return {};
   const offset = (body as FetchRequest).topics
@@ -283,7 +296,7 @@ function outOfRange({
     };
   return {
     cause: `${asked}, which ends at offset ${highWatermark}. Its position may be from an earlier topic of this name.`,
-    remedy: `It continues where auto.offset.reset says. \`pyralog group seek\` chooses another position. ${SEEK_CAUTION}`,
+    remedy: `It continues where auto.offset.reset says. \`pyralog group seek --help\` says how to choose another position. ${SEEK_CAUTION}`,
   };
 }
 
@@ -439,15 +452,18 @@ function denied({ apiName, context: { broker, connection }, failure }: FailedReq
   const needed = !isFirstStep ? operationText : field === 'group' ? 'read' : 'write';
   const target = field === null ? ['--cluster'] : optionWith(`--${option}`, name);
   // In an ACL, an asterisk stands for every name.
+  const allowing = (allowed: string): Command => [
+    'acl add',
+    [],
+    ['--allow', user, '--operation', allowed, ...target],
+  ];
   const commandFor = (allowed: string): string | null =>
-    name === '*' || user === 'User:*'
-      ? null
-      : suggestedCommand('acl add', [], ['--allow', user, '--operation', allowed, ...target]);
+    name === '*' || user === 'User:*' ? null : suggestedCommand(...allowing(allowed));
   const command = commandFor(needed);
   // A Metadata request does not tell a consumer from a producer.
   const step =
     command === null
-      ? 'add one that allows it with `pyralog acl add`.'
+      ? 'add one that allows it (see `pyralog acl add --help`).'
       : isFirstStep && field === 'topic'
         ? `run \`${commandFor('read')}\` for a consumer, or \`${command}\` for a producer.`
         : `run: ${command}`;
@@ -456,6 +472,7 @@ function denied({ apiName, context: { broker, connection }, failure }: FailedReq
     subject: { type: field ?? 'cluster', name: field === null ? '' : name },
     cause: `The ACLs do not allow ${visibleName(user)} the operation ${operationText} on ${field === null ? 'the cluster' : `${option.replace('-', ' ')} ${visibleName(name)}`}.`,
     remedy: `If it should be allowed, remove any ACL that denies it, and ${step}`,
+    commands: command === null ? undefined : [allowing(needed), allowing('read')],
     isOver: untilAllowed(broker, user, connection.remoteAddress, Number(operation[0]), type, name),
   };
 }

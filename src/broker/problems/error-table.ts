@@ -72,7 +72,7 @@ const FEW_REPLICAS: Readonly<Row> = [
 ];
 const DENIED: Readonly<Row> = [
   'No ACL allows the request.',
-  'Add an ACL with `pyralog acl add`, or connect as another user.',
+  'Add an ACL (see `pyralog acl add --help`), or connect as another user.',
 ];
 const TOPIC_GONE: Readonly<Row> = [
   'The client keeps using a topic that was deleted.',
@@ -85,7 +85,7 @@ export const ROWS: Partial<Record<ErrorName, Readonly<Row>>> = {
   UNKNOWN_SERVER_ERROR: ['The request failed in the broker.', 'Look for the error in the log of the broker.'],
   OFFSET_OUT_OF_RANGE: [
     'The consumer asked for an offset that is not in the log.',
-    `It continues where auto.offset.reset says. Raise retention.ms if records are deleted before it reads them. \`pyralog group seek\` chooses another position. ${SEEK_CAUTION}`,
+    `It continues where auto.offset.reset says. Raise retention.ms if records are deleted before it reads them. \`pyralog group seek --help\` says how to choose another position. ${SEEK_CAUTION}`,
   ],
   CORRUPT_MESSAGE: [
     'A batch is damaged, or a record for a compacted topic has no key.',
@@ -116,7 +116,7 @@ export const ROWS: Partial<Record<ErrorName, Readonly<Row>>> = {
   ],
   MESSAGE_TOO_LARGE: [
     'A batch is larger than the topic allows.',
-    'Raise max.message.bytes of the topic with `pyralog topic alter --set`, or send smaller or compressed records.',
+    'Raise max.message.bytes of the topic (see `pyralog topic alter --help`), or send smaller or compressed records.',
   ],
   RECORD_LIST_TOO_LARGE: [
     'A batch is larger than a segment of the topic.',
@@ -234,7 +234,7 @@ export const ROWS: Partial<Record<ErrorName, Readonly<Row>>> = {
   TOPIC_DELETION_DISABLED: ['The broker does not delete topics.', 'Set delete.topic.enable=true.'],
   THROTTLING_QUOTA_EXCEEDED: [
     'The client has exceeded its quota for creating and deleting partitions.',
-    'Raise controller_mutation_rate with `pyralog quota set`.',
+    'Raise controller_mutation_rate (see `pyralog quota set --help`).',
   ],
   OUT_OF_ORDER_SEQUENCE_NUMBER: [
     'Batches of an idempotent producer keep arriving with gaps in their sequence numbers.',

@@ -12,6 +12,8 @@ export interface MemberConnection {
   readonly isOpen: boolean;
   /** Its max.poll.interval.ms; 0 if it has joined on another connection. */
   readonly pollIntervalMs: number;
+  /** Its library leaves the group when that interval has passed, so its heartbeats show that the application polls. */
+  readonly leavesUnlessPolled: boolean;
 }
 
 type Partitions = ReadonlyMap<string, readonly number[]>;
@@ -24,6 +26,7 @@ export interface GroupMember {
   /** Its connection to this broker has closed. A member that still looks for its new coordinator has had none. */
   readonly hasDisconnected: boolean;
   readonly pollIntervalMs: number;
+  readonly leavesUnlessPolled: boolean;
   readonly isJoining: boolean;
   readonly isStatic: boolean;
   /** Sorted. null: it subscribes to a pattern, or the group is not stable. */
@@ -81,6 +84,7 @@ export function describeGroup(
       isConnected,
       hasDisconnected: connection !== undefined && !isConnected,
       pollIntervalMs: connection?.pollIntervalMs ?? 0,
+      leavesUnlessPolled: connection?.leavesUnlessPolled === true,
       isJoining,
     };
   };

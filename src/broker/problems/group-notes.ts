@@ -38,7 +38,10 @@ export function arrangementOf(
       ...first.client,
       code: 'no-subscribed-topic',
       cause: 'The group has nothing to read, because no existing topic matches its subscription.',
-      remedy: 'Correct the names or the pattern, or create the topic.',
+      remedy:
+        first.topics!.length > 0
+          ? 'Correct the names, or create the topic.'
+          : 'Correct the pattern, or create the topic and then restart the consumer: KafkaJS matches a pattern only when it subscribes.',
       hint: subscriptionsHint([first]),
     };
   if (members.length <= partitionCount) return null;
@@ -50,7 +53,7 @@ export function arrangementOf(
     code: 'idle-members',
     topic: topics[0]!.name,
     cause: `The group has ${members.length} members, but ${topics.length === 1 ? `topic ${topics[0]!.name} has` : 'its topics have'} only ${counted(partitionCount, 'partition')}, so some members receive nothing.`,
-    remedy: `Run fewer members, or add partitions with \`pyralog topic add-partitions\`, which moves keys to other partitions. If each member should receive all records, give each its own group.id. ${NEW_GROUP_CAUTION}`,
+    remedy: `Run fewer members, or add partitions (see \`pyralog topic add-partitions --help\`), which moves keys to other partitions. If each member should receive all records, give each its own group.id. ${NEW_GROUP_CAUTION}`,
   };
 }
 

@@ -8,7 +8,7 @@ import { describeGroup, type GroupState, type MemberConnection } from './group-m
 import { arrangementOf } from './group-notes';
 import { GroupProgress, MemberProgress, type Stall } from './group-progress';
 import { blockedRebalance, STILL_MS, standingPartition, unreadPartition } from './group-stalls';
-import { type Finding, NAME_LENGTH_MAX, type Observer, type Watch } from './observer';
+import { type Finding, NAME_LENGTH_MAX, type Observer, remember, type Watch } from './observer';
 
 interface WatchedGroup {
   readonly name: string;
@@ -44,12 +44,18 @@ const PARTITIONS_PER_ROUND = 2_000;
 const TOPICS_MAX = 200;
 const CLIENTS_MAX = 20;
 const MEMBERS_PER_CONNECTION_MAX = 50;
+/** Longer than most slow handlers take. After that, a group that is still stuck needs another explanation. */
+const OVERRUN_MS = 900_000;
+/** The names in ApiVersions of the libraries that enforce max.poll.interval.ms. KafkaJS and the Go clients do not. */
+const POLLED_LIBRARIES = /^(?:apache-kafka-java|librdkafka|confluent-kafka|kafka-python|aiokafka)/;
 
 export class GroupObserver implements Observer {
   /** By the member ids that a connection has used. */
   readonly #members = new WeakMap<ClientActivity, Map<string, Membership>>();
   /** The group whose partitions were compared longest ago comes first. */
   readonly #groups = new Map<string, WatchedGroup>();
+  /** By group: when a running consumer has last lost its membership for being slow. */
+  readonly #overruns = new Map<string, number>();
 
   constructor(private readonly watch: Watch) {}
 
@@ -77,6 +83,16 @@ export class GroupObserver implements Observer {
   /** Records waited for the group when its partitions were last compared. */
   isBehind(group: string): boolean {
     return this.#groups.get(group)?.isBehind === true;
+  }
+
+  noteOverrun(group: string): void {
+    if (group.length <= NAME_LENGTH_MAX)
+      remember(this.#overruns, group, this.watch.broker.host.monotonic.nowMs());
+  }
+
+  #sinceOverrunMs(group: string, nowMs: number): number {
+    const ms = nowMs - (this.#overruns.get(group) ?? Number.NEGATIVE_INFINITY);
+    return ms <= OVERRUN_MS ? ms : Number.POSITIVE_INFINITY;
   }
 
   round(nowMs: number): boolean {
@@ -119,14 +135,20 @@ export class GroupObserver implements Observer {
   #memberConnections(): Map<string, Map<string, MemberConnection>> {
     const { clients } = this.watch.broker.counters;
     const groups = new Map<string, Map<string, MemberConnection>>();
-    for (const [activity, { info }] of allConnections(clients)) {
+    for (const [activity, { info, software }] of allConnections(clients)) {
       for (const [memberId, { groupId, pollIntervalMs }] of this.#members.get(activity) ?? []) {
         const members = groups.get(groupId) ?? new Map<string, MemberConnection>();
         if (members.get(memberId)?.isOpen) continue;
+        const leavesUnlessPolled = POLLED_LIBRARIES.test(software?.name ?? '');
         const isOpen = activity.endedMs === null && clients.open.has(activity);
         groups.set(
           groupId,
-          members.set(memberId, { client: clientOf(info, activity), isOpen, pollIntervalMs }),
+          members.set(memberId, {
+            client: clientOf(info, activity),
+            isOpen,
+            pollIntervalMs,
+            leavesUnlessPolled,
+          }),
         );
       }
     }
@@ -143,6 +165,8 @@ export class GroupObserver implements Observer {
     }
     if (group === undefined) {
       if (this.#groups.size >= GROUPS_MAX || name.length > NAME_LENGTH_MAX) return null;
+      // The slow consumer returns only when its handler has ended, and its stall is timed from then.
+      if (this.#sinceOverrunMs(name, nowMs) <= OVERRUN_MS) this.noteOverrun(name);
       const progress = new GroupProgress();
       group = {
         name,
@@ -229,11 +253,12 @@ export class GroupObserver implements Observer {
         const hasOffsets = (offsets?.size ?? 0) > 0;
         group.members ??= new MemberProgress();
         const idleMs = group.members.update(state?.members ?? [], offsets, readersOf, host.monotonic.nowMs());
+        const sinceOverrunMs = this.#sinceOverrunMs(name, host.monotonic.nowMs());
         group.stall =
           clients.length === 0
             ? null
             : standingPartition(
-                { name, clients, state, hasOffsets, idleMs, readersOf, knowsAllReaders },
+                { name, clients, state, hasOffsets, sinceOverrunMs, idleMs, readersOf, knowsAllReaders },
                 stalls,
               );
       }

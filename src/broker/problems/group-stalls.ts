@@ -1,9 +1,11 @@
 /** Names the cause for which records wait for a running group. Only what the broker has seen counts as a cause. */
 
-import type { ProblemClient } from '../../telemetry/problem';
+import { ErrorCode } from '../../../protocol';
+import { type ProblemClient, remedyWith } from '../../telemetry/problem';
 import { NEW_GROUP_CAUTION } from '../../text/cautions';
-import { suggestedCommand } from '../../text/command-line';
+import { optionWith } from '../../text/command-line';
 import { counted } from '../../text/counted';
+import { rowOf } from './error-table';
 import type { Reader } from './evidence';
 import type { GroupMember, GroupState } from './group-members';
 import { subscriptionsHint } from './group-notes';
@@ -23,6 +25,8 @@ const RARE_COMMITS_MS = 130_000;
 /** The default of max.poll.interval.ms, for which an application may work without fetching. */
 const SILENT_MS = 300_000;
 const REPEATS_MIN = 3;
+/** A stall may be noticed this long after the overrun that is its cause. */
+const OVERRUN_LEAD_MS = 10_000;
 
 const seconds = (ms: number): string => `${Math.round(ms / 1000)} s`;
 const nameOf = ({ index, topic }: Stall): string => `partition ${index} of topic ${topic}`;
@@ -122,6 +126,8 @@ export interface StandingGroup {
   /** null: the group has no members at this moment, as when a consumer restarts after each failure. */
   readonly state: GroupState | null;
   readonly hasOffsets: boolean;
+  /** When a consumer that was still running has last lost its membership for being slow, counted back from now. */
+  readonly sinceOverrunMs: number;
   /** By member id, from `MemberProgress`. */
   readonly idleMs: ReadonlyMap<string, number>;
   /** Of its topics, on all brokers. */
@@ -132,7 +138,7 @@ export interface StandingGroup {
 /** For partitions that have an owner, and have stood still for `STILL_MS`. */
 export function standingPartition(group: StandingGroup, stalls: readonly Stall[]): Finding | null {
   const readers = [...new Set(group.clients.flatMap(group.readersOf))];
-  for (const { address, clientId, repeated, topic, user } of readers) {
+  for (const { address, clientId, readsCommitted = true, repeated, topic, user } of readers) {
     if (repeated === undefined || repeated.count < REPEATS_MIN) continue;
     const stall = stalls.find((one) => one.topic === topic && one.index === repeated.index);
     // Without a committed offset to compare, every reader that could be the group's must be at that offset.
@@ -141,7 +147,7 @@ export function standingPartition(group: StandingGroup, stalls: readonly Stall[]
       stall !== undefined &&
       (stall.committed < 0 ? readers.every(isThere) : stall.committed === repeated.offset)
     )
-      return { address, clientId, user, ...repeatedFetch(group.name, stall, repeated.offset) };
+      return { address, clientId, user, ...repeatedFetch(group, stall, repeated.offset, readsCommitted) };
   }
   const connected = group.state?.members.filter(({ isConnected }) => isConnected) ?? [];
   const findings = [...longestStalls(connected, stalls)].flatMap(
@@ -169,15 +175,17 @@ function standingMember(group: StandingGroup, member: GroupMember, stall: Stall)
   const finding = { ...member.client, topic, lastingMs: 0 };
   const isConnector = group.name.startsWith('connect-');
   const idleMs = group.idleMs.get(member.id) ?? 0;
+  // Any other member may be working through a long batch.
+  const isPolling = member.leavesUnlessPolled && idleMs >= Math.max(SILENT_MS, member.pollIntervalMs);
   if (idleMs >= STILL_MS && ofTopic.length === 0 && group.knowsAllReaders)
     return {
       ...finding,
       // An operator may pause a connector for as long as they like.
-      isNote: idleMs < Math.max(SILENT_MS, member.pollIntervalMs) || mayBeMarker(stall) || isConnector,
+      isNote: !isPolling || mayBeMarker(stall) || isConnector,
       code: 'no-progress',
       cause: `The group has ${committed < 0 ? 'committed no offset for' : `stayed at offset ${committed} of`} ${nameOf(stall)} for ${seconds(stillMs)}. This member owns it and sends heartbeats, but does not fetch. The broker does not know why.`,
       remedy:
-        'Check whether the application has paused the partition, is blocked in its handler, or logs that it cannot deserialize a record.',
+        'Check whether the application has paused the partition, is still working on a batch, is blocked in its handler, or logs that it cannot deserialize a record.',
     };
   if (!ofTopic.some(({ bytes }) => bytes > 0)) return null;
   const commitsRarely = group.hasOffsets || isConnector;
@@ -203,15 +211,23 @@ function standingMember(group: StandingGroup, member: GroupMember, stall: Stall)
   };
 }
 
-function repeatedFetch(group: string, stall: Stall, offset: number): Finding {
-  const { index, topic } = stall;
-  const options = ['--to', String(offset + 1), `--topic=${topic}:${index}`];
-  const seek = suggestedCommand('group seek', [group], options);
+function repeatedFetch(group: StandingGroup, stall: Stall, offset: number, readsCommitted: boolean): Finding {
+  const { index: partition, stillMs, topic } = stall;
+  const finding = { code: 'repeated-fetch', topic, lastingMs: 0 };
+  const symptom = `The group is stuck at offset ${offset} of ${nameOf(stall)}, which this client fetches again and again.`;
+  if (group.sinceOverrunMs <= stillMs + OVERRUN_LEAD_MS)
+    return {
+      ...finding,
+      cause: `${symptom} It takes so long that it loses its membership before it can commit.`,
+      remedy: rowOf(ErrorCode.UNKNOWN_MEMBER_ID)[1],
+    };
   return {
-    code: 'repeated-fetch',
-    topic,
-    cause: `The group is stuck at offset ${offset} of ${nameOf(stall)}, which this client fetches again and again. It probably fails on that record, or on one soon after it.`,
-    remedy: `Look for the error in the application's log, and make it handle the record. Only if the group can do without the record at that offset for good, stop it and ${seek === null ? 'move its offset.' : `run: ${seek}`}`,
-    lastingMs: 0,
+    ...finding,
+    position: { partition, offset, readsCommitted },
+    cause: `${symptom} It probably fails on the next record, or on one soon after it.`,
+    ...remedyWith(
+      "Look for the error in the application's log, and make it handle the record. A user who may read the topic learns how to skip the record from:",
+      ['explain', [], optionWith('--group', group.name)],
+    ),
   };
 }

@@ -1,9 +1,11 @@
 /** Finds consumers that leave their group because the application has not polled in time. No request of theirs fails. */
+
 import type { ConsumerGroupHeartbeatRequest, JoinGroupRequest, LeaveGroupRequest } from '../../../protocol';
 import type { RequestContext } from '../../handlers/handler';
 import type { ClientActivity } from '../../telemetry/client-activity';
 import type { ProblemClient } from '../../telemetry/problem';
 import { clientOf, isOwnClient } from './clients';
+import type { GroupObserver } from './group-observer';
 import { NAME_LENGTH_MAX, type Observer, remember, type Watch } from './observer';
 
 interface Departure {
@@ -29,7 +31,7 @@ export class PollObserver implements Observer {
 
   constructor(
     private readonly watch: Watch,
-    private readonly groups: { isBehind(group: string): boolean },
+    private readonly groups: Pick<GroupObserver, 'isBehind' | 'noteOverrun'>,
   ) {}
 
   readonly requests = {
@@ -90,6 +92,7 @@ export class PollObserver implements Observer {
   }
 
   #report({ client, group, intervalMs, isBehind }: Departure, isCertain: boolean): void {
+    if (isCertain || isBehind) this.groups.noteOverrun(group);
     const because = isCertain ? 'because' : 'probably because';
     this.watch.note({
       ...client,

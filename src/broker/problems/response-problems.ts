@@ -29,6 +29,9 @@ const isSecretName = (name: string): boolean => /password|secret|jaas|key\b|toke
 export class ResponseProblems {
   readonly #finder = new FailureFinder();
 
+  /** @param onOverrun  The group has dropped a member that is still running. */
+  constructor(private readonly onOverrun: (group: string) => void) {}
+
   record(api: Api, body: unknown, response: unknown, context: RequestContext): void {
     const seen = new Set<string>();
     const isProduce = api.name === 'Produce';
@@ -43,7 +46,10 @@ export class ResponseProblems {
       const key = JSON.stringify([failure.errorCode, failure.topic, failure.group, failure.transaction]);
       if (isExpected || seen.has(key)) continue;
       seen.add(key);
-      if (isProblem(request)) context.broker.problems.note(occurrenceOf(request, api.key));
+      if (!isProblem(request)) continue;
+      const occurrence = occurrenceOf(request, api.key);
+      if (occurrence.code === 'member-timed-out') this.onOverrun(occurrence.group!);
+      context.broker.problems.note(occurrence);
     }
   }
 }

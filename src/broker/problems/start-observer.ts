@@ -13,7 +13,7 @@ import type {
 import type { RequestContext } from '../../handlers/handler';
 import type { ClientActivity } from '../../telemetry/client-activity';
 import type { ProblemClient } from '../../telemetry/problem';
-import { suggestedCommand } from '../../text/command-line';
+import { type Command, suggestedCommand } from '../../text/command-line';
 import { counted } from '../../text/counted';
 import { visibleName } from '../../text/printable';
 import { allConnections, clientOf, isOwnClient } from './clients';
@@ -181,7 +181,8 @@ export class StartObserver implements Observer {
     if (group === null && !mayLackGroup) return;
     const isCertain = group?.isCertain === true;
     const options = ['--to', 'start', `--topic=${topic}`];
-    const seek = isCertain ? suggestedCommand('group seek', [group.name], options) : null;
+    const command: Command | null = isCertain ? ['group seek', [group.name], options] : null;
+    const seek = command && suggestedCommand(...command);
     const who = isCertain
       ? `The group had no offsets for topic ${topic} and began at its end`
       : 'The consumer began at the end of the topic';
@@ -200,6 +201,7 @@ export class StartObserver implements Observer {
         group: group?.name,
         cause: `${who}, so it does not receive the earlier records (${counted(skippedCount(skipped), 'offset')} on this broker).${candidate}`,
         remedy: `To read them, set auto.offset.reset=earliest (fromBeginning in KafkaJS).${seek === null ? '' : ` That has no effect once the group has committed. Then, if it may also get the later records a second time, stop it and run: ${seek}`}`,
+        commands: seek === null ? undefined : [command!],
       },
       0,
     );

@@ -7,7 +7,7 @@ import type { DescribedTransaction } from '../../coordinator/transaction/types';
 import type { RequestContext } from '../../handlers/handler';
 import type { ClientActivity } from '../../telemetry/client-activity';
 import type { ProblemClient } from '../../telemetry/problem';
-import { suggestedCommand } from '../../text/command-line';
+import { type Command, suggestedCommand } from '../../text/command-line';
 import { allConnections, clientOf } from './clients';
 import { isSameClient, NAME_LENGTH_MAX, type Observer, remember, type Watch } from './observer';
 
@@ -75,7 +75,8 @@ export class TransactionObserver implements Observer {
         const openMs = this.watch.broker.host.brokerTime.nowMs() - startTimeMs;
         const producer = this.#producers.get(transactionalId);
         const isGone = producer !== undefined && !this.#mayBeRunning(producer);
-        const abort = suggestedCommand('transaction abort', [transactionalId]);
+        const command: Command = ['transaction abort', [transactionalId]];
+        const abort = suggestedCommand(...command);
         this.watch.noteState(
           {
             ...producer,
@@ -85,6 +86,7 @@ export class TransactionObserver implements Observer {
             topic,
             cause: `A transaction has been open for ${Math.round(openMs / 1000)} s${isGone ? ', and its producer has disconnected' : ''}. Consumers of topic ${topic} with isolation.level=read_committed receive nothing after its first record until it ends, at the latest after transaction.timeout.ms=${timeoutMs}.`,
             remedy: `Let the producer commit or abort it; start it again if it has stopped. Restore a processor that resumes its transactions, such as Flink, from its checkpoint.${abort === null || !isGone ? '' : ` An abort discards the transaction's records for good, and such a processor does not write them again. Only if they are not needed, run: ${abort}`}`,
+            commands: abort === null || !isGone ? undefined : [command],
           },
           0,
         );

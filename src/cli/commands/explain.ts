@@ -1,16 +1,28 @@
 /**
- * `pyralog explain`: lists the current problems of clients, says why a group, a topic, a transaction or a connector is in
+ * `pyralog explain`: lists what keeps data from flowing, says why a group, a topic, a transaction or a connector is in
  * its state, or what uses the disks.
  */
 import type { Argv } from 'yargs';
-import { bottleneckMessages, gatherProblems, gatherReports } from '../../client/admin/reports';
+import { type Checked, checkCluster } from '../../client/checks/check-cluster';
 import { bypassWrongAddresses } from '../../client/status/advertised-address';
+import { clientProblems } from '../../client/status/client-problems';
 import { type ExplainSubject, explainWithProblems, missingLines } from '../../client/status/explain';
-import { type Problem, problemLines, problemParagraphs } from '../../client/status/problem-lines';
-import { printable } from '../../text/printable';
+import {
+  type Problem,
+  problemLines,
+  problemParagraphs,
+  withConnection,
+} from '../../client/status/problem-lines';
+import { printable, visible } from '../../text/printable';
 import { wrapLine } from '../../text/prose';
 import { ArgumentError } from './output';
-import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
+import {
+  connectionOptions,
+  inSession,
+  type Session,
+  type SessionArguments,
+  withSessionOptions,
+} from './session';
 
 interface ExplainArguments extends SessionArguments {
   readonly group: string | undefined;
@@ -44,8 +56,8 @@ export const runExplain = (argv: ExplainArguments): Promise<void> =>
     const subject = subjectOf(argv);
     const ofAddresses = await bypassWrongAddresses(cluster, Math.min(argv.timeout, ADDRESS_TIMEOUT_MS));
     const result = await (subject === null
-      ? listProblems(session, argv.client, ofAddresses)
-      : explainSubject(session, subject, ofAddresses));
+      ? listProblems(session, argv, ofAddresses)
+      : explainSubject(session, argv, subject, ofAddresses));
     await show(result, async () => {
       // Programs that read a pipe get whole lines.
       const width = (process.stdout.isTTY && process.stdout.columns) || Number.POSITIVE_INFINITY;
@@ -73,10 +85,16 @@ function subjectOf(argv: ExplainArguments): ExplainSubject | null {
 
 async function explainSubject(
   { cluster }: Session,
+  argv: ExplainArguments,
   subject: ExplainSubject,
   ofAddresses: readonly Problem[],
 ) {
-  const { lines, notes, problems } = await explainWithProblems(cluster, subject);
+  const { lines, notes, problems } = await explainWithProblems(
+    cluster,
+    subject,
+    undefined,
+    connectionOptions(argv),
+  );
   return {
     explanation: [...lines, ...problemLines(ofAddresses)],
     problems: [...ofAddresses, ...problems],
@@ -84,34 +102,39 @@ async function explainSubject(
   };
 }
 
-async function listProblems(
-  { cluster }: Session,
-  clientId: string | undefined,
-  ofAddresses: readonly Problem[],
-) {
-  const [{ missingBrokers, notes, problems: ofClients }, statuses] = await Promise.all([
-    gatherProblems(cluster, { ...(clientId !== undefined && { clientId }), notes: 'included' }),
-    gatherReports(cluster, 'status', {}),
-  ]);
-  const problems = [...ofAddresses, ...ofClients];
+async function checkClient({ cluster }: Session, clientId: string): Promise<Checked> {
+  const found = await clientProblems(cluster, { clientId });
+  return { ...found, unchecked: missingLines(found.missingBrokers) };
+}
+
+async function listProblems(session: Session, argv: ExplainArguments, ofAddresses: readonly Problem[]) {
+  const checked = await (argv.client === undefined
+    ? checkCluster(session.cluster, { known: new Map(), nowMs: Date.now() })
+    : checkClient(session, argv.client));
+  const { missingBrokers, unchecked } = checked;
+  const connected = (problem: Problem): Problem => withConnection(problem, connectionOptions(argv));
+  const problems = [...ofAddresses, ...checked.problems].map(connected);
+  const notes = checked.notes.map(connected);
   const paragraphs = [
     ...problemParagraphs(problems, PRINTED_PROBLEMS_MAX),
-    missingLines(missingBrokers),
-    bottleneckMessages(statuses),
-    problems.length === 0 && missingBrokers.length === 0 ? noProblemLines(clientId) : [],
+    unchecked.length === 0
+      ? []
+      : ['Not everything could be checked:', ...unchecked.map((text) => `  ${visible(text)}`)],
+    problems.length === 0 && unchecked.length === 0 ? noProblemLines(argv.client) : [],
     ...problemParagraphs(notes, PRINTED_NOTES_MAX),
   ].filter((lines) => lines.length > 0);
   return {
     explanation: paragraphs.flatMap((lines) => ['', ...lines]).slice(1),
     problems,
     notes,
+    unchecked,
     missingBrokers,
   };
 }
 
 const noProblemLines = (clientId: string | undefined): string[] =>
   clientId === undefined
-    ? ['No problems with clients right now. To check the brokers and partitions, run: pyralog cluster status']
+    ? ['No problems with brokers, partitions, connectors or clients right now.']
     : [
         `No problems with client ${clientId} right now.`,
         'A client that fails before its first request, for example in the TLS handshake, is listed only without --client.',

@@ -10,8 +10,13 @@ import {
   type TopicPartition,
 } from '../../client/admin/offsets';
 import { POINT_HELP } from '../../client/admin/points';
-import { applyOffsetReset, planOffsetReset, readGroupState, shiftOf } from '../../client/admin/reset-offsets';
 import type { Cluster } from '../../client/cluster';
+import {
+  applyOffsetReset,
+  planOffsetReset,
+  readGroupState,
+  shiftOf,
+} from '../../client/consume/reset-offsets';
 import { ResponseError } from '../../client/errors';
 import { describeGroupLag, type GroupLag } from '../../client/status/group-lag';
 import { counted } from '../../text/counted';

@@ -1,7 +1,9 @@
 /** Shared by all commands that connect to a broker: options, connection, exit code. */
+
 import type { Argv } from 'yargs';
 import { Cluster, parseBootstrap } from '../../client/cluster';
 import { AuthenticationError } from '../../client/errors';
+import { optionWith } from '../../text/command-line';
 import { printable } from '../../text/printable';
 import type { Cell } from './output';
 import { ArgumentError, errorText, jsonText, tableText, tell, write } from './output';
@@ -45,6 +47,23 @@ const TIMEOUT_MAX_MS = 24 * 3_600_000;
 export function checkTimeout(timeoutMs: number): void {
   if (!(timeoutMs > 0 && timeoutMs <= TIMEOUT_MAX_MS))
     throw new ArgumentError(`--timeout ${timeoutMs}: expected milliseconds, up to a day`);
+}
+
+/** The options with which another command connects as this one has. None of them holds a secret. */
+export function connectionOptions(argv: SessionArguments): string[] {
+  const values = {
+    '-b': argv.bootstrap === defaultBootstrap() ? undefined : argv.bootstrap,
+    '--command-config': argv.commandConfig,
+    '--ca': argv.ca,
+    '--cert': argv.cert,
+    '--sasl': argv.sasl,
+    '--sasl-mechanism': argv.saslMechanism,
+    '--sasl-password-file': argv.saslPasswordFile,
+  };
+  const given = Object.entries(values).flatMap(([option, value]) =>
+    value === undefined ? [] : optionWith(option, value),
+  );
+  return argv.tls ? [...given, '--tls'] : given;
 }
 
 export interface Session {

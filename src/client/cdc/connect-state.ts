@@ -167,16 +167,13 @@ export function positionsIn({ values }: LatestValues): Map<string, SourcePositio
   return positions;
 }
 
-/** The innermost exception of a Java stack trace, on one line. */
+/** The innermost exception of a Java stack trace, on one line. Debezium prints its state first and the reason last. */
 export function rootCauseOf(trace: string): string {
   const start = trace.lastIndexOf('\nCaused by: ');
-  const cause = trace
-    .slice(start < 0 ? 0 : start + '\nCaused by: '.length)
-    .slice(0, 4_096)
-    .split(/\n[ \t]{1,16}at /, 1)[0]!;
+  const cause = trace.slice(start < 0 ? 0 : start + '\nCaused by: '.length).split(/\n[ \t]{1,16}at /, 1)[0]!;
   const line = cause
     .replace(/^[\w.]+\.(?=[A-Z])/, '')
     .replace(/\s+/g, ' ')
     .trim();
-  return line.length > 400 ? `${line.slice(0, 400)}…` : line;
+  return line.length > 600 ? `${line.slice(0, 200)} … ${line.slice(-400)}` : line;
 }

@@ -1,6 +1,6 @@
 /** Checks that the address which a broker advertises leads back to that broker. */
 import { addressText } from '../../../protocol';
-import type { Problem } from '../../telemetry/problem';
+import { currentProblem, type Problem } from '../../telemetry/problem';
 import type { IdentityReport } from '../../telemetry/reports';
 import { sendReportQuery } from '../admin/reports';
 import type { Cluster, ClusterView } from '../cluster';
@@ -33,23 +33,14 @@ export async function checkAdvertisedAddress(
   const failure = await failureAt(advertised, identity, cluster, timeoutMs);
   if (failure === null) return null;
   const { listener, nodeId } = identity;
-  const nowMs = Date.now();
-  const problem: Problem = {
+  const problem = currentProblem(Date.now(), {
     code: 'wrong-advertised-address',
     severity: 'error',
     subject: { type: 'listener', name: listener },
-    clientId: null,
-    address: null,
-    user: null,
-    request: null,
-    error: null,
-    count: 1,
-    firstAtMs: nowMs,
-    lastAtMs: nowMs,
     nodeIds: [nodeId],
     cause: `Broker ${nodeId} responds at ${usedText}, but it tells clients to connect to ${advertisedText}, which fails from here (${failure}).`,
     remedy: `If clients connect from here, set advertised.listeners to an address that they can reach, such as ${listener}://${usedText}.`,
-  };
+  });
   return { advertised, problem };
 }
 

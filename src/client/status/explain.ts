@@ -1,17 +1,19 @@
 /** Explains in plain text what is waiting for what, from the state of the brokers and their events. */
+
 import { ErrorCode } from '../../../protocol';
-import { type Problem, problemHeading } from '../../telemetry/problem';
+import { type Problem, problemHeading, withConnection } from '../../telemetry/problem';
 import type { EventQuery } from '../../telemetry/reports';
 import { counted } from '../../text/counted';
 import { findGroup } from '../admin/group-descriptions';
 import { committedOffsets } from '../admin/groups';
 import { partitionKey, partitionName } from '../admin/offsets';
-import { bottleneckMessages, gatherEvents, gatherProblems, gatherReports, joined } from '../admin/reports';
+import { bottleneckMessages, gatherEvents, gatherReports, joined } from '../admin/reports';
 import { sharePartitions } from '../admin/share-groups';
 import { describeTransaction } from '../admin/transactions';
 import type { ConnectOptions } from '../cdc/connectors';
 import type { Cluster } from '../cluster';
 import { check, ResponseError } from '../errors';
+import { clientProblems } from './client-problems';
 import { connectorLines, unhealthyConnectorLines, workerLines } from './explain-connect';
 import { problemLines } from './problem-lines';
 import { firstRecordFinder, measureLags } from './unread';
@@ -47,13 +49,16 @@ export async function explainWithProblems(
   cluster: Cluster,
   subject: ExplainSubject,
   connect?: ConnectOptions,
+  connectionOptions: readonly string[] = [],
 ): Promise<{ lines: string[]; linesWithoutEvents: string[]; problems: Problem[]; notes: Problem[] }> {
-  const [{ history, state }, { notes, problems }] = await Promise.all([
+  const [{ history, state }, found] = await Promise.all([
     explanationOf(cluster, subject, connect),
     'disk' in subject || 'connector' in subject
       ? { problems: [], notes: [] }
-      : gatherProblems(cluster, { ...subject, notes: 'included' }),
+      : clientProblems(cluster, subject, connect),
   ]);
+  const connected = (problem: Problem): Problem => withConnection(problem, connectionOptions);
+  const [problems, notes] = [found.problems.map(connected), found.notes.map(connected)];
   // The first occurrence of a problem is an event too, which may have only the first clause of the cause.
   const isRepeated = (line: string): boolean =>
     problems.some((problem) =>

@@ -3,6 +3,7 @@ import { isNote, type Problem, problemHeading, withoutRepeats } from '../../tele
 import { counted } from '../../text/counted';
 import { visible } from '../../text/printable';
 
+export { withConnection } from '../../telemetry/problem';
 export type { Problem };
 
 const timeText = (ms: number): string => new Date(ms).toISOString();

@@ -2,7 +2,7 @@
  * The lag that Pyralog's own commands and pages show. Unlike Kafka's figure, it leaves out deleted records, is never
  * negative, and is 0 if nothing but transaction markers and aborted records is left.
  */
-import { nextOffsetOf, recordCountOf } from '../../../protocol/batch';
+import { maxTimestampOf, nextOffsetOf, recordCountOf } from '../../../protocol/batch';
 import { type LogRange, partitionKey, type TopicPartition } from '../admin/offsets';
 import type { Cluster } from '../cluster';
 import { fetchClassified } from '../consume/fetch-batches';
@@ -76,11 +76,14 @@ export const PARTITION_BUDGET_BYTES = 1024 * 1024;
 export const MISSES_MAX = 200;
 const FETCH_SIZE_BYTES = 4_096;
 
+/** `timestamp` is the newest in the batch of the first record. */
+type FirstBatch = FirstRecord & { readonly timestamp: number };
+
 /** A `FindFirst` for one call of `measureLags`. It reads only the headers of batches, and needs Read on the topics. */
-export function firstRecordFinder(cluster: Cluster): FindFirst<FirstRecord> {
+export function firstRecordFinder(cluster: Cluster): FindFirst<FirstBatch> {
   const deniedTopics = new Set<string>();
   let [bytesLeft, missesLeft] = [BUDGET_BYTES, MISSES_MAX];
-  const find: FindFirst<FirstRecord> = async ({ endOffset, partition, startOffset, topic }) => {
+  const find: FindFirst<FirstBatch> = async ({ endOffset, partition, startOffset, topic }) => {
     const { topics } = await cluster.describeOnce([topic]);
     const leaderId = topics.find(({ name }) => name === topic)?.partitions[partition]?.leaderId ?? -1;
     if (leaderId < 0) return null;
@@ -96,7 +99,8 @@ export function firstRecordFinder(cluster: Cluster): FindFirst<FirstRecord> {
       readBytes += data.records.length;
       bytesLeft -= data.records.length;
       for (const { bytes, kind } of data.batches) {
-        if ((kind === 'record' || kind === 'open') && recordCountOf(bytes, 0) > 0) return { kind };
+        if ((kind === 'record' || kind === 'open') && recordCountOf(bytes, 0) > 0)
+          return { kind, timestamp: maxTimestampOf(bytes, 0) };
         offset = nextOffsetOf(bytes, 0);
         if (offset >= endOffset) return 'none';
       }

@@ -30,7 +30,7 @@ const PRODUCE = /^(?:\/v3\/clusters\/[^/]+)?\/topics\/([^/]+)(?:\/partitions\/\d
 
 const CORRECT = 'Correct the request as the response says.';
 const REMEDIES: Readonly<Record<number, string>> = {
-  403: 'If it should be allowed, add an ACL with `pyralog acl add`.',
+  403: 'If it should be allowed, add an ACL (see `pyralog acl add --help`).',
   404: 'Check the URL and the names in it.',
   406: 'Set the Accept header to a type that this route and format support.',
   413: 'Send less in each request.',

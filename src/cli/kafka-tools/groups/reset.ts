@@ -14,8 +14,8 @@ import {
   type TopicPartition,
 } from '../../../client/admin/offsets';
 import { locate, type Target } from '../../../client/admin/points';
-import { applyOffsetReset } from '../../../client/admin/reset-offsets';
 import type { Cluster } from '../../../client/cluster';
+import { applyOffsetReset } from '../../../client/consume/reset-offsets';
 import { ResponseError } from '../../../client/errors';
 import { illegal, JavaError } from '../java/errors';
 import { durationOf, timeOf } from '../java/time';

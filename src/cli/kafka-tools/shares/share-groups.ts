@@ -1,9 +1,9 @@
 /** `kafka-share-groups`: administers share groups. */
 
 import { deleteGroup } from '../../../client/admin/groups';
-import { applyOffsetReset } from '../../../client/admin/reset-offsets';
 import { deleteShareOffsets, shareOffsets, sharePartitions } from '../../../client/admin/share-groups';
 import type { Cluster } from '../../../client/cluster';
+import { applyOffsetReset } from '../../../client/consume/reset-offsets';
 import { ResponseError } from '../../../client/errors';
 import { filterOf, printError } from '../groups/options';
 import { csvOf, partitionsNamed, planOf, tableOf as planTable } from '../groups/reset';

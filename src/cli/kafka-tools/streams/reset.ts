@@ -2,9 +2,9 @@
 import { ErrorCode } from '../../../../protocol';
 import { committedOffsets } from '../../../client/admin/groups';
 import { partitionKey, type TopicPartition } from '../../../client/admin/offsets';
-import { applyOffsetReset } from '../../../client/admin/reset-offsets';
 import { deleteTopics } from '../../../client/admin/topics';
 import type { Cluster } from '../../../client/cluster';
+import { applyOffsetReset } from '../../../client/consume/reset-offsets';
 import { ResponseError } from '../../../client/errors';
 import { partitionsIn, printError } from '../groups/options';
 import { csvOf, type Move, type Plans, planOf } from '../groups/reset';

@@ -615,6 +615,8 @@ export interface Overview extends Gathered {
   groups: number;
   brokers: BrokerSummary[];
   problems: Problem[];
+  /** Sentences that say what could not be checked. */
+  unchecked: string[];
   moves: { topic: string; partition: number; replicas: number[]; adding: number[]; removing: number[] }[];
   /** Open ones. */
   transactions: {
@@ -669,6 +671,6 @@ export interface Problem {
   clientId?: string;
   connector?: string;
   transaction?: string;
-  /** For a problem of a client, as `pyralog explain` lists it: the parts of `message`, and how often it has occurred. */
-  details?: { heading: string; cause: string; remedy: string; count: number; lastAtMs: number };
+  /** As `pyralog explain` lists it: the parts of `message`, and how often it has occurred. */
+  details: { heading: string; cause: string; remedy: string; count: number; lastAtMs: number };
 }

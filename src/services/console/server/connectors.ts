@@ -2,11 +2,11 @@
 import type { Connector } from '../../../client/cdc/connect-state';
 import { deadLetterTopicOf, sinksOf } from '../../../client/cdc/connector-topics';
 import { readConnect } from '../../../client/cdc/connectors';
-import type { Calls, Problem } from './api';
+import type { Calls } from './api';
 import type { ConnectorDetail, ConnectorHealth, ConnectorSummary } from './cdc-api';
 import { connectOptionsOf, controlDenial, editDenial } from './connect-access';
 import type { Context } from './context';
-import { ConsoleError, unlessExpected } from './errors';
+import { ConsoleError } from './errors';
 import type { Input } from './input';
 import { measureTables } from './tables';
 
@@ -78,33 +78,4 @@ export async function describeConnector(input: Input, context: Context): Promise
       editDenial(context) ??
       (found.config === null ? "Its settings cannot be read from Connect's config topic" : null),
   };
-}
-
-export async function connectorProblems(context: Context): Promise<Problem[]> {
-  const options = connectOptionsOf(context);
-  const { topicsByName } = context.broker.services.metadata.image;
-  if (
-    ![...topicsByName.values()].some(
-      ({ id, isInternal, name }) => !isInternal && options.known.get(id) !== null && options.mayBelong!(name),
-    )
-  )
-    return [];
-  const view = await readConnect(context.cluster, options).catch(unlessExpected);
-  context.memory.release('batch');
-  const unhealthy: Problem[] = [];
-  for (const { failure, name: connector, warning } of view?.connectors ?? []) {
-    if (failure !== null)
-      unhealthy.push({
-        level: 'error',
-        message: `Connector ${connector} has stopped: ${failure}`,
-        connector,
-      });
-    if (warning !== null)
-      unhealthy.push({ level: 'warn', message: `Connector ${connector}: ${warning}`, connector });
-  }
-  // Without any of Connect's topics, what could not be read is no problem of Connect.
-  const gaps = [...options.known.values()].some(Boolean)
-    ? (view?.problems ?? ["Connect's topics cannot be read."])
-    : [];
-  return [...unhealthy, ...gaps.map((message): Problem => ({ level: 'warn', message }))];
 }

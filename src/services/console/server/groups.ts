@@ -9,7 +9,7 @@ import {
   planOffsetReset,
   readGroupState,
   shiftOf,
-} from '../../../client/admin/reset-offsets';
+} from '../../../client/consume/reset-offsets';
 import { measureLags } from '../../../client/status/unread';
 import { nodeIdOfInProcessHost } from '../../../config/in-process-listener';
 import { commandLine, optionWith } from '../../../text/command-line';

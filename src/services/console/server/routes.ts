@@ -13,7 +13,7 @@ import {
   listPlugins,
 } from './connector-changes';
 import { describeConnector, listConnectors } from './connectors';
-import type { Context } from './context';
+import { type Context, connectionOptions } from './context';
 import { download } from './download';
 import { invalid } from './errors';
 import { listEvents } from './events';
@@ -58,6 +58,7 @@ export const calls: {
       context.cluster,
       subject as ExplainSubject,
       connect,
+      connectionOptions(context),
     );
     return { lines: input.flag('withoutEvents') ? linesWithoutEvents : lines };
   },

@@ -4,7 +4,7 @@ import { describeTransaction } from '../../../client/admin/transactions';
 import { check } from '../../../client/errors';
 import { TRANSACTION_STATE_TOPIC_NAME } from '../../../metadata/internal-topics';
 import { uncoveredPartitions, uncoveredText } from '../../../telemetry/hanging-transactions';
-import type { Overview, Problem } from './api';
+import type { Overview } from './api';
 import type { Context } from './context';
 import { unlessExpected } from './errors';
 
@@ -17,7 +17,7 @@ const exchange = { request: ListTransactionsRequest, response: ListTransactionsR
 export async function openTransactions(
   nodeIds: readonly number[],
   { broker, cluster }: Context,
-): Promise<Pick<Overview, 'problems' | 'transactions'>> {
+): Promise<Pick<Overview, 'unchecked' | 'transactions'>> {
   const list = async (nodeId: number, durationFilter: number): Promise<string[]> => {
     const { errorCode, transactionStates } = await (await cluster.broker(nodeId)).send(exchange, {
       stateFilters: ['Ongoing', 'PrepareCommit', 'PrepareAbort'],
@@ -37,12 +37,7 @@ export async function openTransactions(
       for (const id of listed ?? []) ids.add(id);
     }
   }
-  const problems = [...unknown].map(
-    (nodeId): Problem => ({
-      level: 'warn',
-      message: `The open transactions of broker ${nodeId} are unknown.`,
-    }),
-  );
+  const unchecked = [...unknown].map((nodeId) => `The open transactions of broker ${nodeId} are unknown.`);
   const { metadata } = broker.services;
   const log = metadata.image.topicsByName.get(TRANSACTION_STATE_TOPIC_NAME);
   const covered = log?.partitions.flatMap(({ index }) =>
@@ -50,10 +45,7 @@ export async function openTransactions(
   );
   const uncovered = uncoveredPartitions(log?.partitions.length ?? 0, covered ?? []);
   if (uncovered.length > 0)
-    problems.push({
-      level: 'warn',
-      message: `Some open transactions may be missing: ${uncoveredText(uncovered)}.`,
-    });
+    unchecked.push(`Some open transactions may be missing: ${uncoveredText(uncovered)}.`);
   const transactions: Overview['transactions'] = [];
   for (const transaction of [...ids].slice(0, LISTED_MAX)) {
     const described = await describeTransaction(cluster, transaction).catch(unlessExpected);
@@ -68,5 +60,5 @@ export async function openTransactions(
       partitions: [...partitions],
     });
   }
-  return { problems, transactions };
+  return { unchecked, transactions };
 }

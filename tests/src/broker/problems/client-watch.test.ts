@@ -50,12 +50,26 @@ test('a health check behind a published port is only a note', async () => {
   expect([severities(), broker.lines]).toEqual([['note'], []]);
 });
 
+test.each([1, 12])(
+  'a frequent health check with version %i of Metadata is only a note there',
+  async (version) => {
+    broker = await startSimulatedBroker({ 'advertised.listeners': 'PLAINTEXT://localhost:19092' });
+    await createTopic(broker, 't');
+    await broker.reconnect('192.0.2.7');
+    await repeat(12, () =>
+      send(3, version, { topics: [{ name: 't' }], allowAutoTopicCreation: version < 4 }),
+    );
+    expect([severities(), broker.lines]).toEqual([['note'], []]);
+  },
+);
+
 test('a producer that only polls the metadata of its topic waits for a partition', async () => {
   await startWithRecords();
   await repeat(10, () => lookUp('t').then(() => produceTo(broker, 't', batch(['a']))));
   expect(texts()).toEqual([]);
   await repeat(10, () => lookUp('t'));
   expect(texts()).toEqual([expect.stringMatching(/^waiting-for-partition: .* has 1 partition/)]);
+  expect([severities(), broker.lines]).toEqual([['note'], []]);
 });
 
 test('a producer that polls the metadata because its requests fail elsewhere waits for no partition', async () => {
@@ -215,6 +229,28 @@ test.each([
   expect(texts()).toEqual(
     Array(count).fill(expect.stringMatching(/^empty-similar-topic: .*That is orders, and ordres/)),
   );
+});
+
+test.each([
+  ['shop.public.customers', 'shop.customers', 'a client', ['warning']],
+  ['shop.public.customers', 'Customers', 'a client', ['warning']],
+  ['db_dbo_orders', 'dbo.orders', 'a user', ['warning']],
+  ['orders-archive', 'orders', 'a user', ['note']],
+  ['orders', 'orders.retry', 'a client', []],
+  ['shop.public.customers', 'customers.shop', 'a client', []],
+  ['shop.preorders', 'orders', 'a client', []],
+])('beside %s, a consumer waits on %s, which %s has created', async (filled, empty, creator, expected) => {
+  broker = await startSimulatedBroker();
+  await (creator === 'a user' ? createTopic(broker, empty) : lookUp(empty).then(() => pass(500)));
+  await send(2, 7, { ...listOffsets(-2), topics: [{ ...listOffsets(-2).topics[0], name: empty }] });
+  await repeat(3, () => fetchFrom(broker, empty, 0));
+  await createTopic(broker, filled, { configs: { 'retention.ms': '-1' } });
+  await produceTo(broker, filled, batch(['a']));
+  await repeat(6, () => fetchFrom(broker, empty, 0));
+  expect([severities(), texts()]).toEqual([
+    expected,
+    expected.map(() => expect.stringContaining(`That is ${filled}`)),
+  ]);
 });
 
 test('a consumer that reads both of two similar topics has no problem', async () => {

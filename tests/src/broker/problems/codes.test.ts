@@ -11,6 +11,7 @@ const FOLDERS = [
   'src/broker/problems',
   'src/broker/deletions',
   'src/client/status',
+  'src/client/checks',
   'src/services/in-broker',
 ];
 const CODE = /\bcode: '([a-z-]+)'/g;

@@ -1,4 +1,6 @@
 import {
+  ApiVersionsRequest,
+  ApiVersionsResponse,
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
   encodeConsumerProtocolAssignment,
@@ -28,12 +30,22 @@ beforeEach(async () => {
   for (const value of 'abcde') await produceTo(broker, 't', batch([value]));
 });
 
-const connect = (topics: readonly string[], rebalanceTimeoutMs = 300_000, group = 'g'): Promise<Member> =>
-  Member.connect(broker, group, {
+async function connect(
+  topics: readonly string[],
+  rebalanceTimeoutMs = 300_000,
+  group = 'g',
+  clientSoftwareName = 'apache-kafka-java',
+): Promise<Member> {
+  const member = await Member.connect(broker, group, {
     protocols: [{ name: 'range', metadata: subscription(...topics) }],
     sessionTimeoutMs: 900_000,
     rebalanceTimeoutMs,
   });
+  await member
+    .begin(ApiVersionsRequest, ApiVersionsResponse, 3, { clientSoftwareName, clientSoftwareVersion: '1' })
+    .value();
+  return member;
+}
 
 /** Makes the members a stable group. Each gets partition 0 of its topics in `assigned`. */
 async function settle(
@@ -92,6 +104,7 @@ test.each([
   [[['t'], ['t']], [['t'], []], /^idle-members: .*2 members, but topic t has only 1 partition/],
   [[['t'], ['u']], [['t'], ['u']], /^different-subscriptions: .*subscribes to (t\. .* u|u\. .* t)\./],
   [[['v']], [[]], /^no-subscribed-topic: .*subscribes to v\./],
+  [[[]], [[]], /^no-subscribed-topic: .*restart the consumer/],
 ])(
   'the subscriptions %j are a note until the last member is gone',
   async (subscriptions, assigned, pattern) => {
@@ -232,7 +245,9 @@ describe('a group that fetches the same offset again and again', () => {
     expect(found()).toEqual([]);
     await poll(3, 8);
     expect(texts()).toEqual([
-      expect.stringMatching(/^repeated-fetch: .*stuck at offset 3 of .*for good.*seek g --to 4 --topic=t:0$/),
+      expect.stringMatching(
+        /^repeated-fetch: .*stuck at offset 3 of .*fails on the next record.*explain --group g$/,
+      ),
     ]);
     await leave(member!, 'the consumer is being closed');
     await pass(10_000);
@@ -246,6 +261,44 @@ describe('a group that fetches the same offset again and again', () => {
     await groupOf([['t']]);
     await poll(0, 18);
     expect(found()).toEqual(['warning repeated-fetch']);
+  });
+
+  describe.each([0, 60_000])('and whose slow consumer is dropped and returns after %i ms', (absentMs) => {
+    const stuck = () => texts().filter((text) => text.startsWith('repeated-fetch'));
+
+    async function overrun(): Promise<Member> {
+      const [member] = await groupOf([['t']]);
+      await commit(member!, 1);
+      await pass(3_000);
+      await leave(member!, 'consumer poll timeout has expired.');
+      await pass(absentMs);
+      return (await groupOf([['t']]))[0]!;
+    }
+
+    test('does not fail on a record, until it has committed and is stuck again', async () => {
+      const member = await overrun();
+      await poll(1, 20);
+      expect(stuck()).toEqual([expect.stringMatching(/loses its membership before it can commit/)]);
+      await commit(member, 3);
+      await poll(3, 20);
+      expect(stuck()).toEqual([expect.stringMatching(/fails on the next record/)]);
+    });
+  });
+
+  test.each([
+    ['is still running', true, /loses its membership/],
+    ['has crashed', false, /fails on the next record/],
+  ])('and has dropped a member that %s', async (_, isRunning, cause) => {
+    const protocols = [{ name: 'range', metadata: subscription('t') }];
+    const member = await Member.connect(broker, 'g', { protocols, sessionTimeoutMs: 6_000 });
+    await settle([member], [['t']]);
+    await poll(0, 8);
+    if (isRunning) await member.heartbeat();
+    await groupOf([['t']]);
+    await poll(0, 18);
+    expect(texts().filter((text) => text.startsWith('repeated-fetch'))).toEqual([
+      expect.stringMatching(cause),
+    ]);
   });
 
   test('is not blamed for another program with its client id', async () => {
@@ -283,8 +336,11 @@ test('a group that stands still for an unknown reason is a note while it fetches
 
 describe('a member that has stopped fetching', () => {
   /** It has committed `offset` of topic `t`, and has received the rest. */
-  async function stopAt(offset: number, { group = 'g', intervalMs = 300_000, topics = ['t'] } = {}) {
-    const member = await connect(topics, intervalMs, group);
+  async function stopAt(
+    offset: number,
+    { group = 'g', intervalMs = 300_000, topics = ['t'], library = 'librdkafka' } = {},
+  ) {
+    const member = await connect(topics, intervalMs, group, library);
     await settle([member], [topics], group);
     await commit(member, offset, 't', group);
     await fetchFrom(broker, 't', offset);
@@ -301,6 +357,7 @@ describe('a member that has stopped fetching', () => {
   test.each([
     ['waits before one offset, which may be a marker', 4, {}],
     ['is within its max.poll.interval.ms', 2, { intervalMs: 600_000 }],
+    ['may be working through a long batch', 2, { library: 'sarama', intervalMs: 60_000 }],
     ['may be a paused connector', 2, { group: 'connect-sink' }],
   ])('stays a note if it %s', async (_, offset, options) => {
     await stopAt(offset, options);

@@ -25,9 +25,13 @@ const advertising = (address: string) =>
 
 test('a broker without problems says so', async () => {
   await using broker = await Broker.start();
-  expect(await explain(broker)).toMatch(/^No problems with clients right now\..*\n$/);
+  expect(await explain(broker)).toMatch(/^No problems with .* clients right now\.\n$/);
   expect(await explain(broker, '--client', 'a')).toMatch(/^No problems with client a right now\./);
-  expect(JSON.parse(await explain(broker, '--json'))).toMatchObject({ problems: [], missingBrokers: [] });
+  expect(JSON.parse(await explain(broker, '--json'))).toMatchObject({
+    problems: [],
+    unchecked: [],
+    missingBrokers: [],
+  });
   expect(await explain(broker, '--client', 'a', '--disk')).toMatch(/Specify at most one of .*\nexit 1\n$/);
 });
 
@@ -103,12 +107,10 @@ test('the requests that outlive a failed command cannot reconnect and keep its p
   await expect(used!.describe([])).rejects.toMatchObject({ code: 'CLOSED' });
 });
 
-test('the text is wrapped for a terminal, and its commands stay whole', async () => {
+test('the text is wrapped for a terminal', async () => {
   await using broker = await Broker.start();
   const { columns, isTTY } = process.stdout;
   Object.assign(process.stdout, { columns: 40, isTTY: true });
   const text = await explain(broker).finally(() => Object.assign(process.stdout, { columns, isTTY }));
-  expect(text).toBe(
-    'No problems with clients right now. To\n  check the brokers and partitions, run:\n  pyralog cluster status\n',
-  );
+  expect(text).toBe('No problems with brokers, partitions,\n  connectors or clients right now.\n');
 });

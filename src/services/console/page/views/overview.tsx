@@ -166,7 +166,7 @@ function Details({ data }: { data: Data }) {
       : NONE;
   return (
     <Scroller label="Overview">
-      <Problems problems={problems} />
+      <Problems problems={problems} unchecked={data.unchecked} />
       {data.topics === 0 && !isRestricted.value && (
         <Card title="This broker is ready for its first record">
           <Connect connect={connect} />

@@ -1,7 +1,7 @@
 /** The overview's list of what is wrong now, and the dialog that explains a subject. */
 import { signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
-import type { Problem } from '../../server/api';
+import type { Overview, Problem } from '../../server/api';
 import { ago, counted, integer } from '../core/format';
 import { nowMs } from '../core/session';
 import { useCall } from '../core/use-call';
@@ -75,12 +75,6 @@ function Links({ of: { clientId, connector, group, topic, transaction } }: { of:
 }
 
 function Text({ of }: { of: Problem }) {
-  if (of.details === undefined)
-    return (
-      <>
-        <Prose text={of.message.replace(/\.?$/, '.')} /> <Links of={of} />
-      </>
-    );
   const { cause, count, heading, lastAtMs, remedy } = of.details;
   return (
     <>
@@ -96,10 +90,10 @@ function Text({ of }: { of: Problem }) {
   );
 }
 
-export function Problems({ problems }: { problems: readonly Problem[] }) {
+export function Problems({ problems, unchecked }: Pick<Overview, 'problems' | 'unchecked'>) {
   const [showsAll, setShowsAll] = useState(false);
   useLatest(problems);
-  if (problems.length === 0) return <Notice tone="good">No problems right now.</Notice>;
+  if (problems.length + unchecked.length === 0) return <Notice tone="good">No problems right now.</Notice>;
   const shown = showsAll ? problems : problems.slice(0, SHOWN_AT_FIRST);
   return (
     <section class="problems" aria-label="Problems">
@@ -114,6 +108,11 @@ export function Problems({ problems }: { problems: readonly Problem[] }) {
             Show {integer(problems.length - shown.length)} more
           </Button>
         </div>
+      )}
+      {unchecked.length > 0 && (
+        <Notice tone="info">
+          <b>Not everything could be checked.</b> {unchecked.join(' ')}
+        </Notice>
       )}
     </section>
   );

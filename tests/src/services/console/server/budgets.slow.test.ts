@@ -395,7 +395,7 @@ test('an open transaction is listed, but its age alone is no problem', async () 
   const after = (nowMs: number) => run(openTransactions([1], contextWith({ nowMs })));
   const startedAtMs = (await after(0)).transactions[0]!.startedAtMs!;
   expect(await after(startedAtMs + 60_000)).toMatchObject({
-    problems: [],
+    unchecked: [],
     transactions: [{ transaction: 'slow' }],
   });
 });

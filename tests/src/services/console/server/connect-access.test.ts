@@ -6,7 +6,7 @@ import {
   demandControl,
   editDenial,
 } from '../../../../../src/services/console/server/connect-access';
-import { connectorProblems, describeConnector } from '../../../../../src/services/console/server/connectors';
+import { describeConnector } from '../../../../../src/services/console/server/connectors';
 import { Input } from '../../../../../src/services/console/server/input';
 import { calls } from '../../../../../src/services/console/server/routes';
 import { search } from '../../../../../src/services/console/server/search';
@@ -123,11 +123,16 @@ test('a sink without offsets is listed as a reader of its topic', async () => {
 
 test("the overview has a connector's warning", async () => {
   const context = simulated.contextOf();
-  expect(await run(connectorProblems({ ...context, nowMs: context.nowMs + 600_000 }))).toContainEqual({
-    level: 'warn',
-    connector: 'idle',
-    message: 'Connector idle: none of its topics has ever had a record',
-  });
+  const { problems } = await run(
+    calls.overview(new Input({}), { ...context, nowMs: context.nowMs + 600_000 }),
+  );
+  expect(problems).toContainEqual(
+    expect.objectContaining({
+      level: 'warn',
+      connector: 'idle',
+      message: expect.stringMatching(/^Connector idle: .*none of its topics has ever had a record/),
+    }),
+  );
 });
 
 test('the topics of a connector that do not exist are counted', async () => {

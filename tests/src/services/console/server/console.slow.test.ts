@@ -596,6 +596,6 @@ test('one broker of three shows the records and events of all, and names one tha
   await broker.nodes[2]!.stop();
   await waitUntil('a problem beside the open transaction', async () => {
     const { problems, transactions } = await api.call('overview', {});
-    return transactions.length === 1 && problems.some(({ message }) => message === 'Broker 2 is down.');
+    return transactions.length === 1 && problems.some(({ details }) => details.cause === 'Broker 2 is down.');
   });
 });

@@ -325,7 +325,11 @@ test('a change is an event with its principal and its topic', async () => {
 
 test.each([
   [1e9, 5e7, []],
-  [1e9, 5e7 - 1, [{ level: 'warn', message: expect.stringContaining('has only 50 MB free') }]],
+  [
+    1e9,
+    5e7 - 1,
+    [expect.objectContaining({ level: 'warn', message: expect.stringContaining('has only 50 MB free') })],
+  ],
   [0, -1, []],
   [-1, -1, []],
 ])(

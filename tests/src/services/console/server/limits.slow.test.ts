@@ -464,6 +464,6 @@ test('clients are listed by their ids', async () => {
 });
 
 test('transactions of a broker that cannot be reached are reported as unknown', async () => {
-  const { problems } = await run(openTransactions([1, 7], simulated.contextOf()));
-  expect(problems).toEqual([{ level: 'warn', message: 'The open transactions of broker 7 are unknown.' }]);
+  const { unchecked } = await run(openTransactions([1, 7], simulated.contextOf()));
+  expect(unchecked).toEqual(['The open transactions of broker 7 are unknown.']);
 });

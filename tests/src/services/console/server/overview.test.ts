@@ -16,10 +16,10 @@ test('for a day, the overview names each topic with unlimited retention that the
     const context = simulated.contextOf(user);
     const nowMs = context.nowMs + hours * 3_600_000;
     const { problems } = await simulated.cluster.until(overview(new Input({}), { ...context, nowMs }));
-    return problems.map(({ topic }) => topic);
+    return problems.map(({ details }) => details.heading);
   };
   expect([await topicsAfter(23), await topicsAfter(25), await topicsAfter(0, 'guest')]).toEqual([
-    ['history'],
+    ['Topic history'],
     [],
     [],
   ]);
@@ -29,11 +29,9 @@ test('the open transactions are reported as incomplete unless every coordinator 
   const simulated = await new SimulatedConsole(1).start();
   await simulated.cluster.until(TransactionSession.open(simulated.clientNamed('app'), 'app', 60_000));
   const problemsWith = async (nodeIds: number[]) =>
-    (await simulated.cluster.until(openTransactions(nodeIds, simulated.contextOf()))).problems;
+    (await simulated.cluster.until(openTransactions(nodeIds, simulated.contextOf()))).unchecked;
   expect(await problemsWith([1])).toEqual([]);
-  expect(await problemsWith([])).toMatchObject([
-    { message: expect.stringContaining('no coordinator is available') },
-  ]);
+  expect(await problemsWith([])).toMatchObject([expect.stringContaining('no coordinator is available')]);
 });
 
 test('a slow disk shows in the overview, in explanations, in the log and in the metrics', async () => {
@@ -50,7 +48,9 @@ test('a slow disk shows in the overview, in explanations, in the log and in the 
     const context = simulated.contextOf(user);
     const { problems } = await cluster.until(overview(new Input({}), context));
     const explanation = await cluster.until(explain(context.cluster, { disk: true }));
-    return [...problems.map(({ message }) => message), ...explanation].filter((text) => /slows/.test(text));
+    return [...problems.map(({ details }) => details.cause), ...explanation].filter((text) =>
+      /slows/.test(text),
+    );
   };
   const warning = expect.stringMatching(/^Broker 1: The disk slows clients down: a synced write took \d+ ms/);
   expect([await warningsFor('admin'), await warningsFor('guest')]).toEqual([[warning, warning], []]);

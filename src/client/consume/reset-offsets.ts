@@ -1,14 +1,16 @@
 /** Moves the offsets of a group in two steps, so that the plan can be shown without applying it. */
+
 import { ErrorCode } from '../../../protocol';
 import { counted } from '../../text/counted';
+import { findGroup } from '../admin/group-descriptions';
+import { commitOffsets, type OffsetToCommit } from '../admin/groups';
+import { type GroupOffset, groupOffsets } from '../admin/lag';
+import { type LogRange, type Offsets, offsetsByKey, partitionKey, partitionName } from '../admin/offsets';
+import { type Located, locate, type Target } from '../admin/points';
+import { moveShareGroup } from '../admin/share-groups';
 import type { Cluster } from '../cluster';
 import { ResponseError } from '../errors';
-import { findGroup } from './group-descriptions';
-import { commitOffsets, type OffsetToCommit } from './groups';
-import { type GroupOffset, groupOffsets } from './lag';
-import { type LogRange, type Offsets, offsetsByKey, partitionKey, partitionName } from './offsets';
-import { type Located, locate, type Target } from './points';
-import { moveShareGroup } from './share-groups';
+import { shiftByRecords } from './count-records';
 
 export interface GroupState {
   readonly group: string;
@@ -41,7 +43,7 @@ export interface OffsetResetPlan {
   readonly warnings: readonly string[];
 }
 
-/** A distance from the group's own offsets. */
+/** A number of records from the group's own offsets. */
 export interface Shift {
   readonly kind: 'shift';
   readonly by: number;
@@ -53,7 +55,13 @@ export function shiftOf(text: string): Shift | null {
   return distance && { kind: 'shift', by: Number(distance[1]! + distance[2]) };
 }
 
-function shifted(current: Offsets, logs: readonly LogRange[], { by }: Shift): Target {
+async function shifted(
+  cluster: Cluster,
+  current: Offsets,
+  logs: readonly LogRange[],
+  { by }: Shift,
+  warnings: string[],
+): Promise<Target> {
   const lacking = logs.find((log) => !current.has(partitionKey(log)));
   if (lacking !== undefined)
     throw new ResponseError(
@@ -61,7 +69,16 @@ function shifted(current: Offsets, logs: readonly LogRange[], { by }: Shift): Ta
       partitionName(lacking),
       'the group has no offset there to shift',
     );
-  return { kind: 'offsets', offsets: new Map([...current].map(([key, offset]) => [key, offset + by])) };
+  const offsets = new Map<string, number>();
+  for (const log of logs) {
+    const { count, offset } = await shiftByRecords(cluster, log, current.get(partitionKey(log))!, by);
+    offsets.set(partitionKey(log), offset);
+    if (count < Math.abs(by))
+      warnings.push(
+        `${partitionName(log)} has ${counted(count, 'record')} ${by > 0 ? 'after' : 'before'} the group's offset, so the new offset is ${offset}`,
+      );
+  }
+  return { kind: 'offsets', offsets };
 }
 
 /**
@@ -77,8 +94,13 @@ export async function planOffsetReset(
   target: Target | Shift,
 ): Promise<OffsetResetPlan> {
   const current = offsetsByKey(offsets);
+  const ofShift: string[] = [];
   const moves = (
-    await locate(cluster, logs, target.kind === 'shift' ? shifted(current, logs, target) : target)
+    await locate(
+      cluster,
+      logs,
+      target.kind === 'shift' ? await shifted(cluster, current, logs, target, ofShift) : target,
+    )
   ).map((move) => ({
     ...move,
     before: current.get(partitionKey(move)) ?? null,
@@ -89,7 +111,7 @@ export async function planOffsetReset(
     const where = outsideOffset > offset ? 'after the end' : 'before the start';
     return `Offset ${outsideOffset} is ${where} of ${partitionName(move)}, so the new offset is ${offset}`;
   });
-  return { group, isShareGroup, moves, warnings };
+  return { group, isShareGroup, moves, warnings: [...ofShift, ...warnings] };
 }
 
 /** Creates the group if it does not exist. @throws ResponseError, for instance if the group has members */

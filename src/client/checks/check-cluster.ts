@@ -1,0 +1,93 @@
+/** Everything that keeps data from flowing. `pyralog explain` and the console's overview both show this list. */
+import { currentProblem, isNote, type Problem, severityRank } from '../../telemetry/problem';
+import type { OutagesReport } from '../../telemetry/reports';
+import { counted } from '../../text/counted';
+import { gatherReports, joined, requestReport } from '../admin/reports';
+import type { Cluster } from '../cluster';
+import { BrokerConnectionError, ResponseError } from '../errors';
+import { clientProblems } from '../status/client-problems';
+import { checkHttpLogins, checkOutages, checkResources, checkSizeCap } from './brokers';
+import type { Check, CheckOptions } from './check';
+import { checkConnectors } from './connectors';
+import { checkLag, checkRebalances } from './groups';
+
+export interface Checked {
+  /** Errors first. Among equals, what may cause the others comes first: brokers, connectors, and then clients. */
+  readonly problems: readonly Problem[];
+  readonly notes: readonly Problem[];
+  /** Sentences that say what could not be checked. Only without any does an empty list mean that all is well. */
+  readonly unchecked: readonly string[];
+  readonly missingBrokers: readonly number[];
+}
+
+/** Any broker knows the outages of all, but one of release 0.7.0 does not report them. */
+async function findOutages(cluster: Cluster, nodeIds: readonly number[]): Promise<OutagesReport | undefined> {
+  for (const nodeId of [null, ...nodeIds]) {
+    const report = await requestReport(cluster, nodeId, 'outages', {});
+    if (report !== undefined) return report;
+  }
+  return undefined;
+}
+
+/** Shows what the client's principal may see. @throws BrokerConnectionError if no broker responds */
+export async function checkCluster(cluster: Cluster, options: CheckOptions): Promise<Checked> {
+  await options.beforeListing?.();
+  const [ofClients, statuses, groupReports] = await Promise.all([
+    clientProblems(cluster, {}, options),
+    gatherReports(cluster, 'status', {}),
+    gatherReports(cluster, 'groups', {}),
+  ]);
+  const outages = await findOutages(cluster, [...statuses.reports.keys()]);
+  const found: Problem[] = [];
+  const unchecked = new Set<string>();
+  const groups = joined(groupReports);
+  const check: Check = {
+    cluster,
+    options,
+    groups: groups.filter(({ members }) => members > 0),
+    found(finding) {
+      if (!outages?.silencedCodes.includes(finding.code)) found.push(currentProblem(options.nowMs, finding));
+    },
+    skipped: (sentence) => void unchecked.add(sentence),
+  };
+  const silent = [ofClients, statuses, groupReports].flatMap((one) => one.missingBrokers);
+  const missingBrokers = [...new Set(silent)].sort((left, right) => left - right);
+  for (const nodeId of missingBrokers)
+    check.skipped(
+      `Broker ${nodeId} and its clients were not checked: it does not respond, or is not a current Pyralog.`,
+    );
+  if (outages?.isRestricted)
+    check.skipped(
+      'Only what the ACLs show to this user was checked. A full check needs Describe on the cluster and all groups, and Read on all topics.',
+    );
+  const omittedCount = groups.reduce((sum, { omittedGroups = 0 }) => sum + omittedGroups, 0);
+  if (omittedCount > 0)
+    check.skipped(
+      `The list of groups omits ${counted(omittedCount, 'group')} to fit into max.request.memory.bytes.`,
+    );
+  if (outages === undefined)
+    check.skipped('The partitions were not checked, because no broker of release 0.8.0 or later responds.');
+  else checkOutages(check, outages);
+  const parts: Record<string, (check: Check) => Promise<void>> = {
+    'disks and memory': () => checkResources(check, statuses),
+    connectors: checkConnectors,
+    'deleted records': checkSizeCap,
+    'lags of groups': checkLag,
+    rebalances: checkRebalances,
+    'HTTP logins': checkHttpLogins,
+  };
+  for (const [name, part] of Object.entries(parts))
+    await part(check).catch((error: unknown) => {
+      if (!(error instanceof ResponseError || error instanceof BrokerConnectionError)) throw error;
+      check.skipped(`The ${name} were not checked: ${error.message}`);
+    });
+  const all = [...found, ...ofClients.problems, ...ofClients.notes].sort(
+    (left, right) => severityRank(left) - severityRank(right),
+  );
+  return {
+    problems: all.filter((one) => !isNote(one)),
+    notes: all.filter(isNote),
+    unchecked: [...unchecked],
+    missingBrokers,
+  };
+}

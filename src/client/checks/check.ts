@@ -1,0 +1,25 @@
+/** What the parts of `checkCluster` share. */
+import type { Problem } from '../../telemetry/problem';
+import type { GroupReport } from '../../telemetry/reports';
+import type { ConnectOptions } from '../cdc/connectors';
+import type { Cluster } from '../cluster';
+
+export interface CheckOptions extends ConnectOptions {
+  readonly nowMs: number;
+  /** For a caller that knows the permissions, like `mayRead`. */
+  mayDescribeConfigs?(topic: string): boolean;
+  /** The caller knows that no topic which the client may read can be one of Connect's. */
+  readonly lacksConnect?: boolean;
+}
+
+export type Finding = Pick<Problem, 'code' | 'severity' | 'subject' | 'cause' | 'remedy'> & Partial<Problem>;
+
+export interface Check {
+  readonly cluster: Cluster;
+  readonly options: CheckOptions;
+  /** Those that have members. */
+  readonly groups: readonly GroupReport[];
+  found(finding: Finding): void;
+  /** Something may be wrong without being listed. @param sentence  Says what was not checked, and why. */
+  skipped(sentence: string): void;
+}

@@ -1,0 +1,50 @@
+/** The connectors of Kafka Connect whose data does not flow. */
+import { remedyWith } from '../../telemetry/problem';
+import { optionWith } from '../../text/command-line';
+import type { Connector } from '../cdc/connect-state';
+import { readConnect } from '../cdc/connectors';
+import type { Check, Finding } from './check';
+import { checkConnectorTopics } from './connector-topics';
+
+const ended = (text: string): string => text.replace(/(?<![.?!])$/, '.');
+
+function* findingsOf({ failure, name, state, warning }: Connector): Generator<Finding> {
+  const subject = { type: 'connector', name } as const;
+  const details = (lead: string) => remedyWith(lead, ['explain', [], optionWith('--connector', name)]);
+  if (failure !== null)
+    yield {
+      code: 'connector-stopped',
+      severity: 'error',
+      subject,
+      cause: ended(`The connector has stopped: ${failure}`),
+      ...details('Remove the cause, and restart the connector or its worker. For the details, run:'),
+    };
+  else if (state === 'PAUSED' || state === 'STOPPED')
+    yield {
+      code: 'connector-paused',
+      severity: 'warning',
+      subject,
+      cause: `A user has ${state.toLowerCase()} the connector, so it copies no data.`,
+      remedy: 'Resume it, or delete it if it is no longer needed.',
+    };
+  if (warning !== null)
+    yield {
+      code: 'connector-degraded',
+      severity: 'warning',
+      subject,
+      cause: ended(`The data of the connector may not arrive: ${warning}`),
+      ...details("Look for the cause in the worker's log. For the details, run:"),
+    };
+}
+
+export async function checkConnectors(check: Check): Promise<void> {
+  const { cluster, options } = check;
+  if (options.lacksConnect) return;
+  const { connectors, problems, workers } = await readConnect(cluster, options);
+  // Without any of Connect's topics, what could not be read is no problem of Connect.
+  if ([...options.known.values()].some(Boolean)) for (const problem of problems) check.skipped(problem);
+  else if (workers.length > 0)
+    check.skipped("The connectors were not checked, because Connect's topics could not be read.");
+  for (const connector of connectors) for (const finding of findingsOf(connector)) check.found(finding);
+  await checkConnectorTopics(check, connectors);
+}

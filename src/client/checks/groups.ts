@@ -1,0 +1,106 @@
+/** The problems of groups that no request shows. Groups without members are left out, because no consumer waits for them. */
+import { remedyWith } from '../../telemetry/problem';
+import { optionWith } from '../../text/command-line';
+import { counted } from '../../text/counted';
+import { availableOffsets, type LogRange, logRanges, partitionKey } from '../admin/offsets';
+import { gatherEvents } from '../admin/reports';
+import { sharePartitions } from '../admin/share-groups';
+import { describeWorkers } from '../cdc/connectors';
+import { firstRecordFinder } from '../status/unread';
+import type { Check } from './check';
+
+const HOUR_MS = 3_600_000;
+const RECENT_MS = 5 * 60_000;
+const REBALANCES_MIN = 5;
+/** Each costs a request. */
+const LOOK_UPS_MAX = 200;
+
+const about = (group: string, lead: string) =>
+  ({
+    severity: 'warning',
+    subject: { type: 'group', name: group },
+    group,
+    ...remedyWith(lead, ['explain', [], optionWith('--group', group)]),
+  }) as const;
+
+type Position = Omit<LogRange, 'endOffset'> & { readonly group: string; readonly rank: number };
+
+/** Every group's largest lag comes before any group's second largest. */
+async function unreadPositions({ cluster, groups, options }: Check): Promise<Position[]> {
+  const positions: Position[] = groups.flatMap(({ group, unread }) =>
+    unread.map(([topic, partition, startOffset], rank) => ({ group, topic, partition, startOffset, rank })),
+  );
+  for (const { group } of groups.filter(({ type }) => type === 'share').slice(0, LOOK_UPS_MAX))
+    for (const [rank, { lag, offset, partition, topic }] of (await sharePartitions(cluster, group)).entries())
+      if (lag && offset >= 0) positions.push({ group, topic, partition, startOffset: offset, rank });
+  return positions
+    .filter(({ topic }) => options.mayRead?.(topic) !== false)
+    .sort((left, right) => left.rank - right.rank);
+}
+
+export async function checkLag(check: Check): Promise<void> {
+  const { cluster, options } = check;
+  const positions = await unreadPositions(check);
+  const partitions = [
+    ...new Map(
+      positions.map(({ partition, topic }) => [partitionKey({ topic, partition }), { topic, partition }]),
+    ).values(),
+  ];
+  if (partitions.length === 0) return;
+  const logs = new Map(
+    (await logRanges(cluster, partitions, availableOffsets)).map((log) => [partitionKey(log), log]),
+  );
+  const recent = await availableOffsets(
+    cluster,
+    partitions,
+    Math.max(0, Math.floor(options.nowMs - HOUR_MS)),
+  );
+  const findFirst = firstRecordFinder(cluster);
+  const behind = new Set<string>();
+  let lookUpCount = 0;
+  for (const position of positions) {
+    const { group } = position;
+    const [log, recentOffset] = [logs.get(partitionKey(position)), recent.get(partitionKey(position))];
+    if (log === undefined || recentOffset === undefined || behind.has(group)) continue;
+    const startOffset = Math.max(position.startOffset, log.startOffset);
+    const endOffset = recentOffset < 0 ? log.endOffset : recentOffset;
+    if (startOffset >= endOffset) continue;
+    if (++lookUpCount > LOOK_UPS_MAX)
+      return check.skipped('The lag was not checked in all partitions, because there are too many.');
+    await options.beforeReading?.();
+    const first = await findFirst({ ...log, startOffset, endOffset });
+    if (first === null) check.skipped('The lag was not checked in the partitions that could not be read.');
+    if (first === null || first === 'none' || first.timestamp < 0) continue;
+    const hours = Math.max(1, Math.floor((options.nowMs - first.timestamp) / HOUR_MS));
+    const age = hours < 48 ? counted(hours, 'hour') : counted(Math.floor(hours / 24), 'day');
+    behind.add(group);
+    check.found({
+      ...about(
+        group,
+        'Unless it is catching up, add consumers or make them faster. To see where it stands, run:',
+      ),
+      code: 'group-behind',
+      cause: `The group is more than ${age} behind.`,
+    });
+  }
+}
+
+export async function checkRebalances({ cluster, found, groups, options }: Check): Promise<void> {
+  if (groups.length === 0) return;
+  const { events } = await gatherEvents(cluster, { kinds: ['rebalance'], limit: 1_000 });
+  const counts = new Map<string | undefined, number>();
+  for (const { atMs, group } of events)
+    if (options.nowMs - atMs <= RECENT_MS) counts.set(group, (counts.get(group) ?? 0) + 1);
+  for (const { group, members, type } of groups) {
+    const count = counts.get(group) ?? 0;
+    // Outside the classic protocol, every member that joins raises the epoch.
+    if (count < REBALANCES_MIN + (type === 'classic' ? 0 : members)) continue;
+    // Connect's workers rebalance whenever a connector is created, changed or deleted.
+    if (type === 'classic' && (await describeWorkers(cluster, group)) !== null) continue;
+    found({
+      ...about(group, 'To see the cause of each rebalance, run:'),
+      code: 'frequent-rebalances',
+      cause: `The group has rebalanced ${count} times in five minutes.`,
+    });
+  }
+}

@@ -1,0 +1,150 @@
+import { checkCluster } from '../../../../src/client/checks/check-cluster';
+import { Input } from '../../../../src/services/console/server/input';
+import { overview } from '../../../../src/services/console/server/overview';
+import { calls } from '../../../../src/services/console/server/routes';
+import { SeededRandom } from '../../../sim/random';
+import { useFastClock } from '../../../support/fast-clock';
+import { hostileName } from '../../../support/hostile-names';
+import { SimulatedConsole } from '../../services/console/server/simulated-console';
+
+useFastClock();
+
+let simulated: SimulatedConsole;
+const run = (command: string, name: string, rest = '') =>
+  simulated.cluster.until(simulated.commands[command]!(name, rest));
+const create = (topic: string, configs = {}) =>
+  simulated.cluster.until(calls['topic/create'](new Input({ topic, configs }), simulated.contextOf()));
+
+/** Also checks that the console shows the same. */
+async function check(user = 'admin', laterMs = 0) {
+  const now = simulated.contextOf(user);
+  const context = { ...now, nowMs: now.nowMs + laterMs };
+  const checked = await simulated.cluster.until(
+    checkCluster(context.cluster, { known: new Map(), nowMs: context.nowMs }),
+  );
+  const shown = await simulated.cluster.until(overview(new Input({}), context));
+  expect(shown.problems.map(({ details }) => details.cause)).toEqual(
+    checked.problems.map(({ cause }) => cause),
+  );
+  expect(shown.unchecked).toEqual(expect.arrayContaining([...checked.unchecked]));
+  const found = [...checked.problems, ...checked.notes].map(
+    ({ code, severity, subject }) => `${severity} ${code} ${subject.name}`,
+  );
+  return { ...checked, found };
+}
+
+async function startConnect(config = {}): Promise<void> {
+  simulated = await new SimulatedConsole(1, config).start();
+  for (const topic of ['configs', 'status']) await create(topic, { 'cleanup.policy': 'compact' });
+}
+
+const putStatus = (key: string, state: string, trace: string | null = null) =>
+  run('put', 'status', `status-${key} ${JSON.stringify({ state, trace, worker_id: 'w' })}`);
+
+test.each([
+  ['RUNNING', 'RUNNING', []],
+  ['RUNNING', 'FAILED', ['error connector-stopped']],
+  ['FAILED', 'RUNNING', ['error connector-stopped']],
+  ['UNASSIGNED', 'UNASSIGNED', ['error connector-stopped']],
+  ['RUNNING', 'UNASSIGNED', ['warning connector-degraded']],
+  ['PAUSED', 'PAUSED', ['warning connector-paused']],
+  ['STOPPED', 'UNASSIGNED', ['warning connector-paused']],
+])('a connector that is %s with a task that is %s', async (own, task, expected) => {
+  await startConnect();
+  const name = hostileName(new SeededRandom(own.length + task.length)).replace(/\s/g, '_');
+  await putStatus(`connector-${name}`, own);
+  await putStatus(`task-${name}-0`, task);
+  expect(await check('admin', 120_000)).toMatchObject({
+    found: expected.map((one) => `${one} ${name}`),
+    unchecked: [],
+  });
+});
+
+test.each([500, 5_000, 30_000])('a cause of %i characters keeps both of its ends', async (length) => {
+  await startConnect();
+  await putStatus(
+    'connector-c',
+    'FAILED',
+    `io.Failure: at [${'x'.repeat(length)}], but it is gone.\n\tat a.B(B.java)`,
+  );
+  const { cause } = (await check()).problems[0]!;
+  expect(cause).toMatch(/has failed: Failure: at \[x+( … )?x+], but it is gone\.$/);
+  expect(cause.length).toBeLessThan(700);
+});
+
+test('a silenced code hides a problem that a client finds', async () => {
+  await startConnect({ 'explain.silenced.codes': 'connector-paused' });
+  await putStatus('connector-c', 'PAUSED');
+  expect((await check()).found).toEqual([]);
+});
+
+test('a user who may not see a failed connector gets no all-clear', async () => {
+  await startConnect();
+  await putStatus('connector-c', 'FAILED');
+  await run('allow', 'guest', 'DESCRIBE CLUSTER kafka-cluster');
+  expect(await check('guest')).toMatchObject({
+    found: [],
+    unchecked: [expect.stringContaining('what the ACLs show')],
+  });
+});
+
+const COMPACT = { 'default.cleanup.policy': 'compact' };
+const LOGS = { ...COMPACT, groups: 'logs', 'logs.include': 'x, shop\\..*' };
+
+test.each([
+  ['has the default policy', COMPACT, {}, 'warning'],
+  ['has too few partitions', { 'default.partitions': '3' }, {}, 'warning'],
+  ['has too few replicas', { 'default.replication.factor': '3' }, {}, 'warning'],
+  ['was given another policy', COMPACT, { 'cleanup.policy': 'delete' }, 'note'],
+  [
+    'has the same list in another order',
+    { 'default.cleanup.policy': 'compact, delete' },
+    { 'cleanup.policy': 'delete,compact' },
+    null,
+  ],
+  ['belongs to a group without that policy', LOGS, {}, null],
+  ['is excluded from that group', { ...LOGS, 'logs.exclude': '.*people' }, {}, 'warning'],
+  ['is given a placeholder', { 'default.cleanup.policy': '$\u007benv:POLICY}' }, {}, null],
+])('the topic of a source %s', async (_, asked, configs, severity) => {
+  await startConnect();
+  await create('shop.people', configs);
+  await create('shop.history');
+  const creation = Object.entries({
+    'default.partitions': '1',
+    'default.replication.factor': '-1',
+    ...asked,
+  });
+  const properties = {
+    'topic.prefix': 'shop',
+    'schema.history.internal.kafka.topic': 'shop.history',
+    ...Object.fromEntries(creation.map(([key, value]) => [`topic.creation.${key}`, value])),
+  };
+  await run('put', 'configs', `connector-c ${JSON.stringify({ properties })}`);
+  await putStatus('connector-c', 'RUNNING');
+  const found = severity === null ? [] : [`${severity} connector-topic-differs shop.people`];
+  expect(await check()).toMatchObject({ found, unchecked: [] });
+});
+
+test('a broker that is down is listed with its partitions, also for a user who sees only a topic', async () => {
+  simulated = await new SimulatedConsole(3).start();
+  for (const topic of ['t', 'hidden']) await run('create', topic, '[[1],[3]]');
+  await run('allow', 'alice', 'DESCRIBE TOPIC t');
+  expect(await check()).toMatchObject({ found: [], unchecked: [] });
+  await run('crash', '3');
+  await run('wait', '3');
+  const found = ['error broker-unavailable ', 'error partition-unavailable t'];
+  expect((await check()).found).toEqual(found.toSpliced(1, 0, 'error partition-unavailable hidden'));
+  expect((await check('alice')).found).toEqual(found);
+});
+
+test.each([
+  ['a record', '0:a 1:b', ['warning group-behind g']],
+  ['only a marker', '0:a/7 1:COMMIT/7', []],
+])('a group before %s that is two hours old', async (_, log, expected) => {
+  simulated = await new SimulatedConsole(1).start();
+  await run('create', 't', '[[1]]');
+  await run('append', 't-0', log);
+  await run('commit', 'g', '{"t-0":1}');
+  await run('heartbeat', 'g', 'consumer m 0 t');
+  expect([(await check()).found, (await check('admin', 7_300_000)).found]).toEqual([[], expected]);
+});
