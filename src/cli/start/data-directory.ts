@@ -1,4 +1,5 @@
 /** Checks the data directory of `pyralog start`, and corrects the command if it does not fit. */
+
 import { dirname, resolve } from 'node:path';
 import { type BrokerConfig, brokerKeys } from '../../config/broker-config';
 import { dialects, type Environment } from '../../config/environment/environment';
@@ -6,6 +7,7 @@ import { variableFor } from '../../config/environment/variables';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
 import { type CheckedDirectory, checkDirectory, type Remedy } from '../../launch/directory-check';
 import type { Logger } from '../../telemetry/logger';
+import { shellWords } from '../../text/command-line';
 import { type StartArguments, startOptions } from './arguments';
 import { logStreamOf } from './ready';
 
@@ -68,7 +70,7 @@ function correctedStart(
       .flatMap((value) => (value === '' || value === true ? [`--${name}`] : [`--${name}`, String(value)]));
   });
   const file = options.config === undefined ? [] : [options.config];
-  return ['pyralog', 'start', ...file, ...args].map(shellWord).join(' ');
+  return shellWords('pyralog', 'start', ...file, ...args);
 }
 
 function variableOf({ dialect, variableOf }: Environment, key: string): string {
@@ -92,6 +94,3 @@ function overridesOf({ config, env, override }: StartArguments, { nodes, setting
 /** The command goes to the log. An unknown key may be a misspelled password. */
 const mayBeSecret = (key: string): boolean =>
   (brokerKeys.get(baseKeyOfListenerKey(key) ?? key)?.type ?? 'PASSWORD') === 'PASSWORD';
-
-const shellWord = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

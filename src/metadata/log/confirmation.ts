@@ -170,7 +170,7 @@ export class ImageConfirmation implements DeletionGuard {
       const who = hasOtherHistory
         ? "its metadata has another history than the controller's"
         : `these nodes reject the controller's metadata: ${dissenterIds.join(', ')}`;
-      return `${who}. See "Restored disks" in docs/operate/recovery.md`;
+      return `${who}. See docs/operate/restored-disks.md`;
     }
     const missing = this.#missingBrokerIds.join(', ');
     if (isSuspected || missing === '') return 'some node does not follow the controller yet';

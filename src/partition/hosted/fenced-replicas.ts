@@ -86,7 +86,7 @@ export class FencedReplicas {
     if (replica.membership.awaitsRepair || clock.nowMs() < this.#fenced.get(replica)!) return false;
     if (leaders.every(({ voterIds = [] }) => keeper.mayReplace(replica, voterIds))) return true;
     logger.error(
-      `${replica.name} is fenced until an operator chooses between this copy and that of its only voter: see "Restored disks" in docs/operate/recovery.md`,
+      `${replica.name} is fenced until an operator chooses between this copy and that of its only voter: see docs/operate/restored-disks.md`,
     );
     this.#fenced.set(replica, clock.nowMs() + RETRY_MS);
     return false;

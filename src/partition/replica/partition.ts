@@ -308,7 +308,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     membership.fence();
     logger.error(
       `${this.name} is fenced on this node, and its log is kept up to offset ${this.endOffset}: ${conflict}. ` +
-        'A data directory was rolled back or copied: see "Restored disks" in docs/operate/recovery.md',
+        'A data directory was rolled back or copied: see docs/operate/restored-disks.md',
     );
     onLeadershipChanged(this);
   }

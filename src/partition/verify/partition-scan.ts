@@ -115,7 +115,7 @@ export class PartitionScan {
       const end = (result: ScanResult | null): void => done(result, sizeBytes, replicaCount);
       const differences = findings.filter(({ kind }) => kind === 'different');
       for (const { message } of differences)
-        logger.error(`${name}: ${message}. See "Verifying replicas" in docs/operate/cluster.md`);
+        logger.error(`${name}: ${message}. See docs/operate/verifying-replicas.md`);
       if (differences.length > 0) return end('different');
       if (findings.length > 0 && --this.#retriesLeft >= 0) return end(null);
       if (rest !== null) {
