@@ -1,7 +1,7 @@
 /** This node's part in `metadata/stated-retention.ts`: what it states, and what it uses for the settings that it lacks. */
 import type { LogStore } from '../../storage';
 import type { BrokerConfig } from '../config/broker-config';
-import { defaultRetention, RETENTION_TIME, retentionIn } from '../config/retention-settings';
+import { defaultRetention, isRetentionKey, retentionIn } from '../config/retention-settings';
 import {
   isLongOverdue,
   keptRetention,
@@ -16,6 +16,7 @@ import type { Logger } from '../telemetry/logger';
 export class KeptRetention {
   readonly statement: RetentionStatement;
   readonly #config: BrokerConfig;
+  readonly #stated: ReadonlyMap<string, string>;
   /** The values that stand in for absent settings, as of the last `update`. */
   #values: ReadonlyMap<string, string> = new Map();
   #reported = '';
@@ -24,6 +25,7 @@ export class KeptRetention {
 
   constructor(config: BrokerConfig, store: Pick<LogStore, 'logs'>, nowMs: number) {
     this.#config = config;
+    this.#stated = retentionIn(config.settings);
     const overdueTopicIds = new Set<string>();
     for (const { hardState, key, segments, startOffset } of store.logs()) {
       const first = segments.find(({ nextOffset }) => nextOffset > startOffset);
@@ -32,7 +34,7 @@ export class KeptRetention {
         overdueTopicIds.add(key.topicId);
     }
     this.statement = {
-      settings: Object.fromEntries(retentionIn(config.settings)),
+      settings: Object.fromEntries([...config.settings].filter(([key]) => isRetentionKey(key))),
       overdueTopicIds: [...overdueTopicIds],
     };
   }
@@ -40,8 +42,13 @@ export class KeptRetention {
   /** Returns the values for the settings that this node lacks. Its statement counts even if it is not stored yet. */
   update(image: MetadataImage): ReadonlyMap<string, string> {
     const { nodeId } = this.#config;
-    const kept = keptRetention(statementsAfter(image, nodeId, this.statement), nodeId);
-    this.#values = new Map([...kept].filter(([key]) => !(key in this.statement.settings)));
+    const statements = statementsAfter(image, nodeId, this.statement);
+    const stated = this.#stated;
+    this.#values = new Map([
+      ...[...keptRetention(statements, nodeId)].filter(([key]) => !stated.has(key)),
+      // The stored time differs from the one in the configuration if it has overruled that before.
+      ...[...statements.get(nodeId)!].filter(([key, value]) => (stated.get(key) ?? value) !== value),
+    ]);
     this.isStored = statementRecords(image, nodeId, this.statement).length === 0;
     return this.#values;
   }
@@ -55,12 +62,10 @@ export class KeptRetention {
     this.#reported = values;
     // A dedicated controller has no records.
     if (used.length === 0 || config.listeners.length === 0) return;
-    const defaults = used.map(([key]) =>
-      key === RETENTION_TIME ? 'log.retention.hours=168' : `${key}=${defaultRetention(key)}`,
-    );
+    const remedies = used.map(([key]) => `${key}=${this.#stated.get(key) ?? defaultRetention(key)}`);
     logger.warn(
-      `This broker uses ${values}, which its configuration does not state, because the default would delete data that ` +
-        `the cluster has kept so far. To change that, state another value; the default is ${defaults.join(', ')}`,
+      `This broker uses ${values}, which its configuration does not state, because it would otherwise delete data that ` +
+        `the cluster has kept so far. To let it delete that data, set ${remedies.join(', ')}`,
     );
   }
 }

@@ -14,6 +14,7 @@ import {
   keepingMore,
   RETENTION_TIME,
   retentionIn,
+  retentionTimeUnitsMs,
 } from '../config/retention-settings';
 import { configsOf } from './image';
 import type { MetadataRecord } from './records';
@@ -25,7 +26,7 @@ type Statements = ReadonlyMap<number, Settings>;
 
 /** What a node says about its retention when it registers. */
 export interface RetentionStatement {
-  /** As `retentionIn` returns them. */
+  /** The retention settings of its configuration. */
   readonly settings: Readonly<Record<string, string>>;
   /** The topics of which the node has records that are `isLongOverdue`. */
   readonly overdueTopicIds: readonly string[];
@@ -99,6 +100,27 @@ export function hasUnknownRetention(image: MetadataImage): boolean {
   return [...image.brokers.keys()].some((id) => statements.get(id)?.has(KNOWN) !== true);
 }
 
+/**
+ * Kafka's sample files have `log.retention.hours=168`, which users overrule with `log.retention.ms`. If they forget the
+ * latter, the former is no new statement. To recognize it, a time in another unit is stored for as long as it is overruled.
+ */
+function restated(before: Settings, settings: Settings): Map<string, string> {
+  const after = new Map([...before, ...retentionIn(settings)]);
+  const deciding = [...retentionTimeUnitsMs.keys()].find((key) => settings.has(key));
+  if (deciding === undefined) return after;
+  const stated = after.get(RETENTION_TIME)!;
+  const time =
+    before.get(deciding) === settings.get(deciding)
+      ? keepingMore(RETENTION_TIME, stated, before.get(RETENTION_TIME) ?? stated)
+      : stated;
+  for (const key of retentionTimeUnitsMs.keys()) {
+    const value = settings.get(key);
+    if (value !== undefined && (key !== deciding || time !== stated)) after.set(key, value);
+    else after.delete(key);
+  }
+  return after.set(RETENTION_TIME, time);
+}
+
 /** The statements after a node has made one. A setting that it leaves out keeps its stored value. */
 export function statementsAfter(
   image: MetadataImage,
@@ -111,7 +133,7 @@ export function statementsAfter(
   for (const [id, values] of statements)
     if (id !== nodeId && !image.nodes.has(id))
       statements.set(id, new Map([...values].filter(([key]) => !stated.has(key))));
-  const own = new Map([...(statements.get(nodeId) ?? []), ...stated]);
+  const own = restated(statements.get(nodeId) ?? new Map(), new Map(Object.entries(settings)));
   statements.set(nodeId, own);
   if (own.has(KNOWN)) return statements;
   own.set(KNOWN, String(nodeId));

@@ -56,6 +56,33 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
+const SAMPLE = { 'log.retention.hours': '168' };
+const OVERRIDDEN = { ...SAMPLE, 'log.retention.ms': '-1' };
+
+test.each<[starts: Values[], isKept: boolean]>([
+  [[OVERRIDDEN, SAMPLE], true],
+  [[OVERRIDDEN, SAMPLE, {}, SAMPLE], true],
+  [[{ ...SAMPLE, 'log.retention.minutes': '999999' }, SAMPLE], true],
+  [[{ 'log.retention.hours': '9999', 'log.retention.ms': '1' }, { 'log.retention.hours': '9999' }, {}], true],
+  [[OVERRIDDEN, { 'log.retention.hours': '169' }, SAMPLE], false],
+  [[OVERRIDDEN, { ...SAMPLE, 'log.retention.ms': `${7 * DAY_MS}` }, SAMPLE], false],
+  [[OVERRIDDEN, { 'log.retention.ms': '-1' }, SAMPLE], false],
+])(
+  'a time that another had overruled is no new statement: after %j, old records stay: %s',
+  async (starts, kept) => {
+    let broker = await startSimulatedBroker(SOON);
+    for (const stated of starts) broker = await broker.restart('power', { ...SOON, ...stated });
+    await write(broker, 't', 90);
+    await elapse(broker.world, 500);
+    expect(isKept(broker, 't')).toBe(kept);
+  },
+);
+
+test('the start says how to apply a time that had been overruled', async () => {
+  const { lines } = await (await startSimulatedBroker(OVERRIDDEN)).restart('power', SAMPLE);
+  expect(lines).toEqual([expect.stringMatching(/uses log.retention.ms=-1, .* log.retention.ms=604800000$/)]);
+});
+
 test('the start says which stored values it uses, unless a dynamic setting overrides them', async () => {
   const first = await startSimulatedBroker({
     'log.retention.ms': '-1',
@@ -66,7 +93,7 @@ test('the start says which stored values it uses, unless a dynamic setting overr
     [],
     [
       expect.stringMatching(
-        /uses log.retention.ms=-1, offsets.retention.minutes=99999, .* log.retention.hours=168, offsets.retention.minutes=10080$/,
+        /uses log.retention.ms=-1, offsets.retention.minutes=99999, .* log.retention.ms=604800000, offsets.retention.minutes=10080$/,
       ),
     ],
   ]);
