@@ -50,7 +50,7 @@ export async function startService(
   env: NodeJS.ProcessEnv,
   logger: Logger,
 ): Promise<{ stop(): Promise<void> }> {
-  const isLocal = defaultsToLoopback(args);
+  const isLocal = defaultsToLoopback(args, 'standalone');
   const host = isLocal ? 'localhost' : args.host;
   const input = { ...settingsOf(name, args, variablesOf(env), logger), host };
   const { createService, openHealthPort } = await import('../../services/standalone/standalone');
