@@ -52,7 +52,6 @@ export async function downloadFiles(
 ): Promise<string[]> {
   const problems: string[] = [];
   const stored = skipsDamaged ? await bucket.list('chunks/') : null;
-  // Only the owner can read it: a backup holds credentials.
   await mkdir(to, { recursive: true, mode: DIRECTORY_MODE });
   for (const folder of index.folders) await mkdir(join(to, folder), { recursive: true });
   await inParallel(index.files, transfersAtOnce(), async ({ chunks, path }) => {
@@ -83,7 +82,6 @@ export async function downloadFiles(
 /** Restores the backup of one data directory. `to` appears once it is verified and synced. */
 export async function restoreBackup(bucket: Bucket, to: string, wantedId: string | null) {
   const { id, index } = await backupToRestore(bucket, wantedId);
-  // Only the owner can read it: the directory holds credentials.
   return buildDirectory(to, { command: 'restore' }, async (unfinished) => {
     await downloadFiles(bucket, index, unfinished);
     const contents = contentsOfReport(await withDirectory(unfinished, verifyReport));

@@ -32,7 +32,6 @@ export function backUpCluster(
   folder: string,
   warn: (message: string) => void,
 ): Promise<SavedBackup> {
-  // Only the owner can read it: the metadata holds credentials.
   return buildDirectory(folder, { command: 'backup' }, async (staged) => {
     const createdMs = Date.now();
     const copies = new PartitionCopies(cluster, staged);
