@@ -107,7 +107,10 @@ export function unaskedControllerPort({ cluster, listeners }: Listening, isSelec
   if (!implied || model?.securityProtocol !== 'PLAINTEXT' || isLoopback(implied.host)) return [];
   if (listeners.every(({ securityProtocol }) => securityProtocol === 'PLAINTEXT')) return [];
   if (isSelected && ['', implied.host].includes(namedHost(model.host))) return [];
+  const remedy = isSelected
+    ? 'Give that port a listener in listeners and controller.listener.names, with the protocol that it needs, or with PLAINTEXT'
+    : `Set inter.broker.listener.name to a listener with the protocol that it needs, or to ${model.name}`;
   return [
-    `Port ${implied.port} of controller.quorum.voters would accept other machines without TLS or SASL, although the settings ask for them. Give that port a listener in listeners and controller.listener.names, with the protocol that it needs, or with PLAINTEXT if that is intended.`,
+    `Port ${implied.port} of controller.quorum.voters would accept other machines without TLS or SASL, although the settings ask for them. ${remedy} if that is intended.`,
   ];
 }

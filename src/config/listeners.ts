@@ -129,6 +129,10 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
   };
 }
 
+/** Whether the user has chosen the inter-broker listener, which is otherwise the one named PLAINTEXT. */
+export const selectsInterBroker = (settings: ReadonlyMap<string, string>): boolean =>
+  settings.has('inter.broker.listener.name') || settings.has('security.inter.broker.protocol');
+
 /** The listeners that the map omits, and whose default protocol may be weaker than the one that was meant. */
 export function guessedProtocols(
   settings: ReadonlyMap<string, string>,

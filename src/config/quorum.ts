@@ -204,12 +204,13 @@ export function parseCluster(
   const isVoter = roles.length > 0 ? isController : self !== undefined || voters.length === 0;
   const shared = listeners.find(({ port }) => port === self?.port);
   const ofBrokers = listeners.find(({ name }) => name === interBrokerName) ?? listeners[0];
-  // If no listener has the voter's port, it is opened for brokers with the security settings of their
-  // listener.
+  const isSecured = listeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT');
+  // If no listener has the voter's port, it is opened for brokers with the security settings of their listener. On a
+  // secured node, these include the address to which that listener is confined.
   const implied =
     self === undefined || shared !== undefined || ofBrokers === undefined
       ? null
-      : { ...ofBrokers, host: '', port: self.port };
+      : { ...ofBrokers, host: ofBrokers.host === self.host && isSecured ? self.host : '', port: self.port };
   const ofClients = implied ?? shared ?? ofBrokers ?? { name: '', securityProtocol: 'PLAINTEXT' };
   const links = controllers[0] ?? ofClients;
   const interBroker =

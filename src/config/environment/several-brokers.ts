@@ -8,6 +8,8 @@
  */
 import { decodeIdentity, decodeJoinedCluster } from '../../../storage';
 import { listElements } from '../keys';
+import { listenerProtocols } from '../listener-overrides';
+import { selectsInterBroker } from '../listeners';
 import { highestFactor, SINGLE_WITHOUT_ZOOKEEPER, signOfSeveral } from '../other-brokers';
 import { type HostSeries, hostSeriesOf, seriesWithPlainFirst } from './host-series';
 import { protocolOfListener } from './secrets';
@@ -85,11 +87,20 @@ export function otherBrokers(
     return sign === null ? alone : refusal(sign, `${idKey}=${id ?? 1}`, id ?? 1, count, series);
   const offset = (id ?? series.own) - series.own;
   const port = offset === 0 && count > 1 ? ports.original : ports.unused;
+  const mayBeAlone = sign === null && series.own === 1 && count === 1;
+  if (mayBeAlone && lacksProtocolForBrokers(settings))
+    return {
+      ...alone,
+      // It remains a voter, so that its directory suits a cluster.
+      settings: new Map([[VOTERS, `${id ?? 1}@localhost:${port}`]]),
+      warnings: [
+        `zookeeper.connect is not used. If brokers such as ${series.nameOf(2)} are to join this one, set inter.broker.listener.name on each.`,
+      ],
+    };
   const voters = numbers.map((number) => `${number + offset}@${series.nameOf(number)}:${port}`).join();
-  const message =
-    sign === null && series.own === 1 && count === 1
-      ? `zookeeper.connect is not used. Brokers such as ${series.nameOf(2)} join this one, as if each had ${VOTERS}=${voters}.`
-      : `${sign ?? `Host name ${series.nameOf(series.own)}`}: this is one of several brokers. They find each other without ZooKeeper, as if each had ${VOTERS}=${voters}. ${SINGLE_WITHOUT_ZOOKEEPER}`;
+  const message = mayBeAlone
+    ? `zookeeper.connect is not used. Brokers such as ${series.nameOf(2)} join this one, as if each had ${VOTERS}=${voters}.`
+    : `${sign ?? `Host name ${series.nameOf(series.own)}`}: this is one of several brokers. They find each other without ZooKeeper, as if each had ${VOTERS}=${voters}. ${SINGLE_WITHOUT_ZOOKEEPER}`;
   const derived = new Map([[VOTERS, voters]]);
   if (id === null) derived.set(idKey, String(series.own));
   // A replication factor of 2 does not show whether there is a third broker.
@@ -109,6 +120,12 @@ export function otherBrokers(
     warnings,
     problems: [],
   };
+}
+
+/** A broker with TLS or SASL must not open a plaintext port merely because others might join it. */
+function lacksProtocolForBrokers(settings: ReadonlyMap<string, string>): boolean {
+  const protocols = new Set(listenerProtocols((key) => settings.get(key) ?? null).values());
+  return !selectsInterBroker(settings) && protocols.has('PLAINTEXT') && protocols.size > 1;
 }
 
 /** The id of a new broker; null for the default. It needs no lookup of hosts, so it is the same at each start. */

@@ -44,6 +44,7 @@ test.each([
   '--processes 2',
   '--override admin.token=secret',
   '--override controller.quorum.voters=',
+  '--override host.name=localhost',
 ])('"%s" opens no port to other machines', (line) => {
   expect(startWith(line).flatMap(({ config }) => openPorts(config))).toEqual([]);
 });
@@ -88,6 +89,17 @@ test.each([
   const { config, warnings } = startWith(`--host ${host}`, withVoters(voters, own))[0]!;
   expect(hostsOf(config)).toMatchObject({ 9092: host, 9093: bound });
   expect(warnings).toHaveLength(warningCount);
+});
+
+test("a voter's port without a listener is no more open than the selected plaintext listener", () => {
+  const withListenerAt = (host: string) =>
+    startWith('', {
+      'controller.quorum.voters': '1@one:9093,2@two:9093',
+      listeners: `PLAINTEXT://${host}:29092,SSL://:9092`,
+      'inter.broker.listener.name': 'PLAINTEXT',
+    })[0]!.config;
+  expect(hostsOf(withListenerAt('one'))).toMatchObject({ 9093: 'one' });
+  expect(() => withListenerAt('elsewhere')).toThrow('if that is intended');
 });
 
 test('no combination of settings opens a port that nobody has asked for', () => {

@@ -12,6 +12,7 @@ function settingsOf(
   replicas: number,
   running: readonly number[],
   directory = '/none',
+  more: Readonly<Record<string, string>> = {},
 ): ReadonlyMap<string, string> {
   const variables = {
     KAFKA_BROKER_ID: String(number),
@@ -19,6 +20,7 @@ function settingsOf(
     KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://kafka${number}:9092`,
     KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: String(replicas),
     KAFKA_LOG_DIRS: directory,
+    ...more,
   };
   const { settings } = readEnvironment(
     {
@@ -63,6 +65,20 @@ test('every derived list includes broker 1, whichever brokers have started', () 
     );
     expect(lists.filter((list) => !list.includes('1@kafka1:'))).toEqual([]);
   }
+});
+
+test.each([
+  [{}, 'localhost'],
+  [{ KAFKA_INTER_BROKER_LISTENER_NAME: 'PLAINTEXT' }, ''],
+  [
+    { KAFKA_INTER_BROKER_LISTENER_NAME: 'PLAINTEXT', KAFKA_LISTENERS: 'PLAINTEXT://kafka1:9092,SSL://:9093' },
+    'kafka1',
+  ],
+])('a secured broker that may be alone starts with %j, and has its derived port at "%s"', (more, host) => {
+  const listeners = { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka1:9092,SSL://localhost:9093' };
+  const file = settingsOf(1, 1, [1], '/none', { ...listeners, ...more });
+  const { config, errors } = loadBrokerConfig({ file, overrides: new Map() });
+  expect([errors, config?.cluster?.peerListener?.host]).toEqual([null, host]);
 });
 
 test.each([
