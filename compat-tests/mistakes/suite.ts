@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gatherProblems } from '../../src/client/admin/reports';
-import { problemLines } from '../../src/client/status/problem-lines';
+import { clientProblems } from '../../src/client/status/client-problems';
+import { problemLines, withConnection } from '../../src/client/status/problem-lines';
 import { type Problem, problemHeading } from '../../src/telemetry/problem';
 import { waitUntil } from '../../tests/support/wait';
 import { buildCode } from '../build-code';
@@ -78,8 +78,7 @@ async function check(mistake: Mistake, stage: Stage, programs: Programs): Promis
   // A command costs far more than a request, so it runs only once the broker has noticed the mistake.
   let listed: readonly Problem[] = [];
   const findProblem = async (): Promise<Problem | undefined> => {
-    const query = { ...(!isAnonymous && { clientId }), notes: 'included' } as const;
-    const { notes, problems } = await gatherProblems(broker.cluster, query);
+    const { notes, problems } = await clientProblems(broker.cluster, isAnonymous ? {} : { clientId });
     const own = [...problems, ...notes].filter(({ subject }) => !isAnonymous || subject.name === listener);
     if (own.length > 0) listed = own;
     return own
@@ -98,7 +97,7 @@ async function check(mistake: Mistake, stage: Stage, programs: Programs): Promis
   save(mistake, printed);
   assert.ok(printed.includes(isAnonymous ? '127.0.0.1' : clientId), printed);
   assert.match(printed.replaceAll('\n', ''), cause);
-  assert.ok(printed.includes(problem.remedy), printed);
+  assert.ok(printed.includes(withConnection(problem, ['-b', broker.bootstrap]).remedy), printed);
 }
 
 const paragraphsAbout = (subject: string, printed: string): string =>

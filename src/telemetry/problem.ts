@@ -1,5 +1,5 @@
 /** A mistake of a client, with its cause and its remedy. Brokers of several versions share these types. */
-import { type Command, suggestedCommand, withOptions } from '../text/command-line';
+import { type Command, suggestedCommand } from '../text/command-line';
 import { visibleName } from '../text/printable';
 
 export interface ProblemSubject {
@@ -53,21 +53,6 @@ export function remedyWith(lead: string, command: Command): Pick<Problem, 'remed
   const line = suggestedCommand(...command) ?? `pyralog ${command[0]} --help`;
   return { remedy: `${lead} ${line}`, commands: [command] };
 }
-
-/** The commands that remedies suggest whatever their subject. */
-const GENERAL_COMMANDS: readonly Command[] = [
-  ['cluster status', []],
-  ['explain', [], ['--disk']],
-  ['health', []],
-  ['quota list', []],
-  ['transaction list', [], ['--state', 'Ongoing']],
-];
-
-/** Makes the commands of a remedy reach the cluster that has the problem. */
-export const withConnection = (problem: Problem, options: readonly string[]): Problem => ({
-  ...problem,
-  remedy: withOptions(problem.remedy, [...(problem.commands ?? []), ...GENERAL_COMMANDS], options),
-});
 
 /** Something that a client has found to be so at this moment. */
 export const currentProblem = (

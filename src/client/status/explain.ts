@@ -1,7 +1,7 @@
 /** Explains in plain text what is waiting for what, from the state of the brokers and their events. */
 
 import { ErrorCode } from '../../../protocol';
-import { type Problem, problemHeading, withConnection } from '../../telemetry/problem';
+import { type Problem, problemHeading } from '../../telemetry/problem';
 import type { EventQuery } from '../../telemetry/reports';
 import { counted } from '../../text/counted';
 import { findGroup } from '../admin/group-descriptions';
@@ -15,7 +15,7 @@ import type { Cluster } from '../cluster';
 import { check, ResponseError } from '../errors';
 import { clientProblems } from './client-problems';
 import { connectorLines, unhealthyConnectorLines, workerLines } from './explain-connect';
-import { problemLines } from './problem-lines';
+import { problemLines, withConnection } from './problem-lines';
 import { firstRecordFinder, measureLags } from './unread';
 
 export type ExplainSubject =

@@ -1,10 +1,26 @@
 /** Problems as plain text, for `explain` and for the messages of test waits. */
+
 import { isNote, type Problem, problemHeading, withoutRepeats } from '../../telemetry/problem';
+import { type Command, withOptions } from '../../text/command-line';
 import { counted } from '../../text/counted';
 import { visible } from '../../text/printable';
 
-export { withConnection } from '../../telemetry/problem';
 export type { Problem };
+
+/** The commands that remedies suggest whatever their subject. */
+const GENERAL_COMMANDS: readonly Command[] = [
+  ['cluster status', []],
+  ['explain', [], ['--disk']],
+  ['health', []],
+  ['quota list', []],
+  ['transaction list', [], ['--state', 'Ongoing']],
+];
+
+/** Makes the commands of a remedy reach the cluster that has the problem. */
+export const withConnection = (problem: Problem, options: readonly string[]): Problem => ({
+  ...problem,
+  remedy: withOptions(problem.remedy, [...(problem.commands ?? []), ...GENERAL_COMMANDS], options),
+});
 
 const timeText = (ms: number): string => new Date(ms).toISOString();
 

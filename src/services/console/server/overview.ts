@@ -3,16 +3,12 @@
 import { gatherReports, joined } from '../../../client/admin/reports';
 import type { CheckOptions } from '../../../client/checks/check';
 import { checkCluster } from '../../../client/checks/check-cluster';
+import { withConnection } from '../../../client/status/problem-lines';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import type { TopicImage } from '../../../metadata/types';
 import { Operation } from '../../../security/authorizer/actions';
 import { mergeClients } from '../../../telemetry/merge-clients';
-import {
-  type Problem as FoundProblem,
-  problemHeading,
-  withConnection,
-  withoutRepeats,
-} from '../../../telemetry/problem';
+import { type Problem as FoundProblem, problemHeading, withoutRepeats } from '../../../telemetry/problem';
 import type { GroupReport } from '../../../telemetry/reports';
 import type { BrokerSummary, Calls, Overview, Problem } from './api';
 import { connectOptionsOf } from './connect-access';
