@@ -89,7 +89,8 @@ seeded nightly/faults chaos-kafkajs 1500 one 'npm run -s chaos -- kafkajs' '--ro
 
 # It needs both cores: the clients have their default timeouts.
 step nightly/clients crowd 900 one 'npm run -s soak -- crowd --short'
-step nightly/clients restarts 1800 one 'npm run -s bench -- restarts --signals TERM,KILL'
+step nightly/clients restarts 1800 one 'npm run -s bench -- restarts --signals TERM,KILL --clients librdkafka'
+step nightly/clients returns 2400 one 'npm run -s bench -- restarts --signals TERM,KILL --rounds 7 --calm 61'
 
 step nightly/services servers 600 one '.ci/servers'
 step nightly/tests workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && find .ci -maxdepth 2 -type f -exec shellcheck -x {} +'

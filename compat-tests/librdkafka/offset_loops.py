@@ -10,7 +10,8 @@ import time
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
 BOOTSTRAP, TOPIC, COUNT = sys.argv[1:]
-PAUSE_SECONDS = 0.3
+# A loop that sends offsets while their coordinator hands over is told so, and does not hang. So most pause for longer.
+PAUSES_SECONDS = (0.3, 2, 3, 4, 5)
 
 
 def loop(number):
@@ -37,7 +38,7 @@ def loop(number):
             print(name, error, file=sys.stderr)
             failed.append(producer)
             producer = None
-        time.sleep(PAUSE_SECONDS)
+        time.sleep(PAUSES_SECONDS[number % len(PAUSES_SECONDS)])
 
 
 for each in range(int(COUNT)):

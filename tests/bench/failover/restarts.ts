@@ -3,16 +3,20 @@
  * that hang, and measures how long consumers pause when a broker gets its leaderships back.
  *
  *   npm run bench -- restarts [--rounds 20] [--signals TERM,KILL] [--clients librdkafka,franz-go] [--loops 20]
- *     [--against COMMIT,…] [--against-rounds N] [--kafka] [--logs FOLDER]
+ *     [--calm SECONDS] [--against COMMIT,…] [--against-rounds N] [--kafka] [--logs FOLDER]
  *
  * A round is a rolling restart, with the signals in turn, and so has three returns. A pause is the longest time from when a
  * record was due until it was read. `--against` also takes the path of a built checkout, `--kafka` adds one round with
  * Apache Kafka, and `--logs` keeps the clients' events and logs.
+ *
+ * `--calm` delays each return. Within a minute of a stop, franz-go may still have a connection to the former process, and
+ * sleeps for a second when that fails. No broker can prevent it, so franz-go meets the bound only with `--calm 61`.
  * Needs Go and Python. Exits with 1 if a loop or a client of this build hangs, or a pause takes a second.
  */
 import { mkdirSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { readOptions } from '../../support/options';
 import { median } from '../../support/statistics';
 import { folder, Nodes, runProgram, UsageError } from '../brokers';
@@ -36,6 +40,7 @@ const options = readOptions({
   signals: 'text',
   clients: 'text',
   loops: 'number',
+  calm: 'number',
   against: 'text',
   'against-rounds': 'number',
   kafka: 'flag',
@@ -67,6 +72,7 @@ async function restart(
   await catchUp(applications, HANG_MS);
   await subject.start([id]);
   await withCluster(subject.addresses, (cluster) => untilWhole(cluster, true));
+  await pause(1000 * (options.calm ?? 0));
   const fromMs = Date.now();
   await restoreLeaders(subject.addresses, null);
   findings.hanging.push(...(await catchUp(applications, HANG_MS)));
