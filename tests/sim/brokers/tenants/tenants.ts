@@ -40,8 +40,9 @@ export async function playTenants(
     if (ownership.topicIds.length === 0) return;
     // On a shared connection, each request would wait for the response before it.
     const request = new TopicRequest(scene, tenant, nodeId, ownership);
-    const delaysWrites = landlord.delaysWrites && nodeId === landlord.heldId;
-    await Promise.race([request.once(() => request.play(delaysWrites)), scene.pause(RESPONSE_MS_MAX)]);
+    const held =
+      nodeId !== landlord.heldId ? 'nothing' : landlord.delaysWrites ? 'verifications' : 'metadata';
+    await Promise.race([request.once(() => request.play(held)), scene.pause(RESPONSE_MS_MAX)]);
     request.close();
   };
   await Promise.all([

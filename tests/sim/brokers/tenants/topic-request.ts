@@ -56,13 +56,13 @@ export class TopicRequest extends SimulatedClient {
     this.#topicId = topicIds.at(this.random.pick([-1, -1, -1, -2])) ?? topicIds.at(-1)!;
   }
 
-  /** @param delaysWrites  The broker's writes wait for their verification, so they are the requests to try. */
-  play(delaysWrites: boolean): Promise<void> {
-    if (delaysWrites) return this.#produce();
+  /** @param held  What the broker is kept waiting for, which decides the requests that are worth trying. */
+  play(held: 'nothing' | 'verifications' | 'metadata'): Promise<void> {
+    if (held === 'verifications') return this.#produce();
     const reads = [this.#describe, this.#fetch, this.#commit, this.#fetchOffsets];
     const changes = [this.#produce, this.#produce, this.#produce, this.#alter, this.#enlarge];
     // The topic must mostly exist, or the other requests would meet nothing.
-    if (this.random.chance(0.03)) return this.#delete();
+    if (this.random.chance(held === 'metadata' ? 0.2 : 0.02)) return this.#delete();
     return this.random.pick([...reads, ...changes]).call(this);
   }
 
