@@ -185,7 +185,7 @@ export class Forwarder {
   #retryLater(lane: Lane): void {
     const { clock } = this.#options;
     lane.isPaused = true;
-    clock.after(RETRY_MS, () => {
+    clock.after(pauseMsAfter(lane.rejected[0], clock.nowMs()), () => {
       const all = [...lane.rejected.splice(0), ...lane.waiting.splice(0)];
       // The later batches fail with the first one, so that none overtakes it.
       if (clock.nowMs() < deadlineOf(all[0]!)) for (const queued of all) lane.waiting.push(queued);
@@ -219,6 +219,13 @@ function deadlineOf({ queuedMs, rejection, request }: Queued): number {
     queuedMs +
     Math.min(request.body.timeoutMs, mayBeEarly(rejection.errorCode) ? EARLY_MS_MAX : SEARCH_MS_MAX)
   );
+}
+
+/** The pauses grow if the leader itself rejects the batch: it may be overloaded, and each attempt counts towards the quota. */
+function pauseMsAfter(rejected: Queued | undefined, nowMs: number): number {
+  if (rejected === undefined || OF_FOLLOWER.has(rejected.rejection.errorCode)) return RETRY_MS;
+  const untilLastMs = deadlineOf(rejected) - RETRY_MS - nowMs;
+  return Math.max(RETRY_MS, Math.min((nowMs - rejected.queuedMs) / 2, untilLastMs));
 }
 
 function outcomeOf({ responses }: ProduceResponse): AppendOutcome {

@@ -11,6 +11,7 @@
 
 import type { Frame, ProduceRequest } from '../../protocol';
 import { added, type GrowingList, NOTHING } from '../base/lists';
+import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
 import type { ConnectionInfo } from '../handlers/handler';
 import { PendingResponse } from '../handlers/pending-response';
 import type { Stream, StreamHandler, Timer } from '../host/host';
@@ -102,6 +103,8 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
   #isPaused = false;
   /** The first request of the inbox waits for `RequestMemory`. */
   #awaitsMemory = false;
+  /** See `FramesInFlight.maybeExempt`. */
+  #wantsExemption = false;
   /** Nothing is read and no request starts. null: the client was never above its quota. */
   #pause: Pause | null = null;
   /** Results that the next flush encodes: they arrive inside a commit, where no other request may start. */
@@ -265,6 +268,7 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
     this.#drainTimer?.cancel();
     this.#pause?.cancel();
     this.#context.inFlight.account.stopWaiting(this);
+    if (this.#wantsExemption) this.#endExemption();
     this.#context.requestMemory.forget(this.info);
     this.#inbox.close();
     // Running requests keep their frames until they finish.
@@ -474,6 +478,7 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
       this.#gate.log.error(error);
     }
     this.#inbox.release(slot);
+    if (this.#wantsExemption) this.#endExemption();
     if (buffers === null || request.closes === true) this.#closeAfter(slot);
     else if (slot.apiKey === SASL_AUTHENTICATE_KEY && this.info.session.sasl?.hasFailed)
       this.#closeAfter(slot);
@@ -559,7 +564,7 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
     const inbox = this.#inbox;
     const isHeldClient =
       this.#gate.isHeld && (inbox.count > 0 || inbox.pendingSizeBytes > HELLO_SIZE_BYTES_MAX);
-    if (!inbox.isFull && !isHeldClient && this.#acquireRoom()) return;
+    if (!inbox.isFull && !isHeldClient && (this.#acquireRoom() || this.#maybeExempt())) return;
     this.#isPaused = true;
     this.#stream.pauseReading();
   }
@@ -568,7 +573,7 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
     if (!this.#isPaused || this.#state !== 'open') return;
     if (this.#gate.isHeld || this.#pause?.isOn || this.#inbox.isHalfFull || this.#inbox.invalidFrame !== null)
       return;
-    if (!this.#acquireRoom()) return;
+    if (!this.#acquireRoom() && !this.#maybeExempt()) return;
     this.#isPaused = false;
     this.#stream.resumeReading();
   }
@@ -585,6 +590,17 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
     // What is read ahead from a client with a quota would hold shared memory throughout its next pause.
     if (this.#pause !== null && this.#inbox.count > 0) return false;
     return !needsReservation || this.#inbox.reserve(this);
+  }
+
+  #maybeExempt(): boolean {
+    if (this.info.listenerName !== IN_PROCESS_LISTENER || this.#inbox.heldSizeBytes > 0) return false;
+    this.#wantsExemption = true;
+    return this.#context.inFlight.maybeExempt(this);
+  }
+
+  #endExemption(): void {
+    this.#wantsExemption = false;
+    this.#context.inFlight.endExemption(this);
   }
 
   #endIfDone(): void {

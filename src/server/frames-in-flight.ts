@@ -10,8 +10,12 @@ import type { MemoryHolder } from './memory-holder';
 /** How long connections wait for room before blocked requests must give way. */
 const STALL_MS = 3_000;
 
+type Reader = Pick<MemoryHolder, 'resumeIfRoom'>;
+
 export class FramesInFlight {
   readonly account: ByteAccount;
+  /** The connections that have asked for an exemption, in that order. The first one has it. */
+  readonly #exempt = new Set<Reader>();
 
   constructor(
     clock: MonotonicClock,
@@ -25,10 +29,27 @@ export class FramesInFlight {
   }
 
   /** Returns whether the limit is reached. If so, `holder.resumeIfRoom` is called once, when reading may resume. */
-  maybeWait(holder: Pick<MemoryHolder, 'resumeIfRoom'>): boolean {
+  maybeWait(holder: Reader): boolean {
     if (this.account.usedBytes < this.sizeBytesMax) return false;
     this.account.wait(holder, { maybeTake: this.#hasRoom, granted: holder.resumeIfRoom.bind(holder) });
     return true;
+  }
+
+  /**
+   * One forwarded request at a time is read regardless of the limits. Its original holds memory on the broker that has
+   * forwarded it, so brokers that are full of requests for each other would otherwise wait until those time out.
+   * Returns whether it is the turn of `holder`. If not, `holder.resumeIfRoom` is called when it is.
+   */
+  maybeExempt(holder: Reader): boolean {
+    const [first] = this.#exempt.add(holder);
+    return first === holder;
+  }
+
+  /** The request for which `holder` has called `maybeExempt` is over. */
+  endExemption(holder: Reader): void {
+    const [first, next] = this.#exempt;
+    this.#exempt.delete(holder);
+    if (first === holder) next?.resumeIfRoom();
   }
 
   readonly #hasRoom = (): boolean => this.account.fits(0, this.sizeBytesMax * 0.75);

@@ -76,6 +76,27 @@ test('a batch that is sent directly waits for an earlier one that is being forwa
   expect([await forwarded.write('b', { producer: '7/0/1' }), ...(await direct.results())]).toEqual([1, 2]);
 });
 
+test('a batch that its leader keeps rejecting is sent only a few times, because each counts towards the quota', async () => {
+  const cluster = await start();
+  const producer = await OldProducer.connect(cluster, 2);
+  await producer.write('a', { producer: '7/0/0' });
+  expect(await producer.write('c', { producer: '7/0/2' })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
+  expect(cluster.replicaOn(1)!.traffic.produceRequests).toBeLessThan(20);
+});
+
+test('brokers whose memory is full of requests for each other still serve them', async () => {
+  const config = { 'queued.request.bytes': String(1 << 20) };
+  const cluster = await MovingCluster.with([[1], [2]], { nodeIds: [1, 2, 3], config });
+  await cluster.pass(500);
+  const producers = [];
+  for (let at = 0; at < 8; at++) producers.push(await OldProducer.connect(cluster, 2 - (at % 2)));
+  const startMs = cluster.world.scheduler.nowMs;
+  for (const [at, producer] of producers.entries())
+    for (let count = 0; count < 4; count++) producer.send('a'.repeat(300_000), { index: at % 2 });
+  for (const producer of producers) expect(await producer.results()).not.toContain(NOT_LEADER);
+  expect(cluster.world.scheduler.nowMs - startMs).toBeLessThan(SEARCH_MS_MAX);
+});
+
 test.each([1, 2, 3, 4])(
   'pipelined batches keep their order while the leader keeps moving, seed %i',
   async (seed) => {
