@@ -18,6 +18,7 @@ import {
 } from './encode-records';
 import { type InputRecord, InputRecords } from './input-records';
 import { ArgumentError, tell, write } from './output';
+import { oldRecordKeeper } from './produce-old-records';
 import {
   hasRegistryOption,
   namesRegistry,
@@ -173,9 +174,15 @@ async function produce(session: Session, argv: ProduceArguments, encoders: Encod
       if (argv.json) await write(`${JSON.stringify({ topic: argv.topic, partition, baseOffset, count })}\n`);
     }
   };
+  const keepOld = oldRecordKeeper(session.cluster, argv.topic, producer.partitionCount);
+  const writeBatch = async (batch: readonly InputRecord[]): Promise<void> => {
+    // A test may choose --timestamp in order to see its records expire.
+    if (argv.timestamp === undefined) await keepOld(batch);
+    await report(await written(producer, batch));
+  };
   const send = (chunk: Buffer, isLast: boolean): Promise<void> => {
     const records = input.add(chunk, isLast, Date.now());
-    return writeAll(producer, encoders === null ? records : encodeRecords(records, encoders), report);
+    return writeAll(producer, encoders === null ? records : encodeRecords(records, encoders), writeBatch);
   };
   // While one chunk is being written, further input accumulates in the pipe: batches grow under load, and a
   // single typed line is sent at once.
@@ -211,14 +218,14 @@ async function* chunksOfInput(input: InputRecords): AsyncGenerator<Buffer> {
 async function writeAll(
   producer: Producer,
   records: Iterable<InputRecord>,
-  report: (written: readonly Written[]) => Promise<void>,
+  writeBatch: (batch: readonly InputRecord[]) => Promise<void>,
 ): Promise<void> {
   const batch: InputRecord[] = [];
   let sizeBytes = 0;
   const send = async (): Promise<void> => {
     const full = batch.splice(0);
     sizeBytes = 0;
-    if (full.length > 0) await report(await written(producer, full));
+    if (full.length > 0) await writeBatch(full);
   };
   try {
     for (const record of records) {

@@ -8,10 +8,10 @@ import { availableEndOffsets, partitionKey, partitionName } from '../../client/a
 import { createTopics, deleteTopics, fittedTo } from '../../client/admin/topics';
 import { type Cluster, pause } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
+import { maybeKeepOldRecord } from '../../client/produce/old-records';
 import { SeedBatches } from './batches';
 import type { SeedOffset, Seeds, SeedTopic } from './seeds';
 import { SeedError } from './sources';
-import { keepOldRecords } from './timestamps';
 import { TopicWriter } from './topic-writer';
 
 type Warn = (message: string) => void;
@@ -52,8 +52,11 @@ export async function applySeeds(
     await createMissing(cluster, [...wanted.values()], created);
     const writers = new Map<string, TopicWriter>();
     for (const [name, summary] of records) writers.set(name, await TopicWriter.open(cluster, name, summary));
-    for (const [name, summary] of records)
-      if (writers.get(name)!.lacksRecords) await keepOldRecords(cluster, name, summary, seeds.nowMs, warn);
+    for (const [topic, { oldest }] of records) {
+      if (oldest === undefined || !writers.get(topic)!.lacksRecords) continue;
+      const record = { topic, ageMs: seeds.nowMs - oldest.timestamp, isTopicNew: async () => true };
+      await maybeKeepOldRecord(cluster, record, (message) => warn(`${oldest.where}: ${message}`));
+    }
     const written = await writeMissing(seeds, writers, warn, allowsGaps);
     return {
       topics: created.length,

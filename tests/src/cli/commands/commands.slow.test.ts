@@ -234,6 +234,24 @@ test('what consume --json prints can be produced again', async () => {
   expect((await run('consume small -e -f %K')).stdout).toHaveLength(6);
 });
 
+test('old records give a new topic an unlimited retention, and are a warning for any other', async () => {
+  await Promise.all([run('topic create archive used'), run('topic create hourly -c retention.ms=3600000')]);
+  await run('produce used', 'recent\n');
+  // The old record comes in a later batch.
+  const input = `${'{"value":"recent"}\n'.repeat(10_000)}{"value":"old","timestamp":1700000000000}\n`;
+  const outcomes = [];
+  for (const topic of ['archive', 'used', 'hourly']) {
+    const { code, stderr } = await run(`produce ${topic} --json`, input);
+    const { stdout } = await run(`topic describe ${topic}`);
+    outcomes.push([code, /retention\.ms\W+1\b/.test(stdout), /^Warning: Line 10001: .* older/.test(stderr)]);
+  }
+  expect(outcomes).toEqual([
+    [0, true, false],
+    [0, false, true],
+    [0, false, true],
+  ]);
+});
+
 test('a record that is too large is named by its line and the limit; small ones do not suffer from it', async () => {
   await run('topic create narrow -p 1 -c max.message.bytes=1000');
   const many = 'a line\n'.repeat(500);

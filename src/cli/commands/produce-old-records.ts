@@ -1,0 +1,38 @@
+/** `produce --json` keeps the timestamps of its records, so the default retention would delete a copy of old ones at once. */
+
+import { logRanges } from '../../client/admin/offsets';
+import type { Cluster } from '../../client/cluster';
+import { maybeKeepOldRecord } from '../../client/produce/old-records';
+import { defaultRetention, RETENTION_TIME } from '../../config/retention-settings';
+import type { InputRecord } from './input-records';
+import { tell } from './output';
+
+/** Returns a function to call before each batch is written. It sends requests only for the first old record. */
+export function oldRecordKeeper(
+  cluster: Cluster,
+  topic: string,
+  partitionCount: number,
+): (batch: readonly InputRecord[]) => Promise<void> {
+  let writtenCount = 0;
+  let isDecided = false;
+  const isTopicNew = async (): Promise<boolean> => {
+    const partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition }));
+    const ranges = await logRanges(cluster, partitions);
+    return ranges.reduce((sum, { endOffset }) => sum + endOffset, 0) <= writtenCount;
+  };
+  return async (batch) => {
+    if (isDecided) return;
+    const nowMs = Date.now();
+    const expiredMs = nowMs - Number(defaultRetention(RETENTION_TIME));
+    const old = batch.find(({ timestamp }) => timestamp >= 0 && timestamp < expiredMs);
+    if (old !== undefined) {
+      isDecided = true;
+      const warn = (message: string): void => tell(`Warning: Line ${old.line}: ${message}\n`);
+      if (await maybeKeepOldRecord(cluster, { topic, ageMs: nowMs - old.timestamp, isTopicNew }, warn))
+        tell(
+          `Topic ${topic} now has retention.ms=-1, because line ${old.line} is older than the default retention\n`,
+        );
+    }
+    writtenCount += batch.length;
+  };
+}

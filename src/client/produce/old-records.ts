@@ -1,0 +1,62 @@
+/** Keeps loaded records that the default retention would delete, and warns where a stated setting deletes or changes them. */
+
+import { retentionTimeUnitsMs } from '../../config/retention-settings';
+import { alterConfigs, DEFAULT_CONFIG, describeConfigs, ResourceType } from '../admin/configs';
+import type { Cluster } from '../cluster';
+
+type Warn = (message: string) => void;
+
+export interface OldRecord {
+  readonly topic: string;
+  readonly ageMs: number;
+  /** Whether the topic has only records of this load. Otherwise its retention is left as it is. */
+  readonly isTopicNew: () => Promise<boolean>;
+}
+
+/**
+ * Call it before the record is written.
+ *
+ * @returns Whether the topic has got an unlimited retention.
+ */
+export function maybeKeepOldRecord(cluster: Cluster, record: OldRecord, warn: Warn): Promise<boolean> {
+  // A user who may write the records need not have the permissions for settings.
+  return maybeKeep(cluster, record, warn).catch((error: Error) => {
+    warn(`the retention of ${record.topic} could not be adapted to the record's age: ${error.message}`);
+    return false;
+  });
+}
+
+async function maybeKeep(
+  cluster: Cluster,
+  { ageMs, isTopicNew, topic }: OldRecord,
+  warn: Warn,
+): Promise<boolean> {
+  const resource = { type: ResourceType.topic, name: topic };
+  const [configs = []] = await describeConfigs(cluster, [resource]);
+  const setting = (name: string) => configs.find((config) => config.name === name)!;
+  if (setting('message.timestamp.type').value === 'LogAppendTime') {
+    warn(`the timestamp is replaced, because ${topic} has message.timestamp.type=LogAppendTime`);
+    return false;
+  }
+  const retentionMs = Number(setting('retention.ms').value);
+  if (!setting('cleanup.policy').value?.includes('delete') || retentionMs < 0 || ageMs <= retentionMs)
+    return false;
+  const isDefault = setting('retention.ms').source === DEFAULT_CONFIG && !(await hasStatedRetention(cluster));
+  if (isDefault && (await isTopicNew())) {
+    await alterConfigs(cluster, resource, [{ operation: 'set', key: 'retention.ms', value: '-1' }]);
+    return true;
+  }
+  warn(
+    `the record is older than retention.ms=${retentionMs} of ${topic}, so retention may delete it within minutes. Give the topic retention.ms=-1 to keep it`,
+  );
+  return false;
+}
+
+/** As in Kafka, a topic describes the broker's retention in hours or minutes as a default. */
+async function hasStatedRetention(cluster: Cluster): Promise<boolean> {
+  const { brokers } = await cluster.describe([]);
+  const [configs = []] = await describeConfigs(cluster, [
+    { type: ResourceType.broker, name: String(brokers[0]!.id) },
+  ]);
+  return configs.some(({ name, source }) => retentionTimeUnitsMs.has(name) && source !== DEFAULT_CONFIG);
+}
