@@ -10,7 +10,7 @@ const texts = `
 add.partitions.to.txn.retry.backoff.max.ms Maximum time that a request of a new transaction waits for the markers of the previous transaction to be written. In a cluster, the wait does not time out until 1.5 s after the previous transaction was decided.
 add.partitions.to.txn.retry.backoff.ms Initial backoff between attempts to add partitions to a transaction.
 admin.allowed.hosts Public DNS names that requests to the admin port may have in their Host header. The value * allows all names.
-admin.host Address on which the admin port listens. Empty means all interfaces. The default is localhost if the broker has TLS, SASL, an authorizer or only loopback listeners, and admin.token is not set.
+admin.host Address on which the admin port listens. 0.0.0.0 means all IPv4 addresses, and :: includes IPv6. The default is localhost if the broker has TLS, SASL, an authorizer or only loopback listeners, and admin.token is not set.
 admin.metrics.empty.group.offsets Maximum number of offsets that one scrape reports for groups without members, beginning with the groups that committed last. For the remaining groups that lag, it reports only totals.
 admin.port HTTP port for health checks, metrics and the console, which can read, write and delete records (see console.mode); -1 turns it off.
 admin.security.listener The listener whose certificate the admin port presents; by default the first one with TLS.
@@ -275,7 +275,7 @@ quota.window.size.seconds Length of each sample over which a client's usage is m
 registry.compatibility.level Default compatibility level of subjects. A level that is set through the registry's /config takes precedence.
 registry.compatibility.strict Whether the registry also rejects schema changes after which a consumer may reject or lose a value, although Confluent's registry accepts them, such as a lower precision of a decimal.
 registry.contexts.max Maximum number of contexts in the schema registry, besides the default one.
-registry.host Address on which the schema registry listens. Empty means all interfaces. The default is the address of the client listeners.
+registry.host Address on which the schema registry listens. 0.0.0.0 means all IPv4 addresses, and :: includes IPv6. The default is the address of the client listeners.
 registry.mode.mutability Whether clients may change the registry's mode, for instance to IMPORT.
 registry.port HTTP port of the schema registry; -1 turns it off.
 registry.security.listener The listener whose TLS settings and users the schema registry uses. The default is http.security.listener, or else the best protected listener.
@@ -328,7 +328,7 @@ request.timeout.ms Timeout of a write to the transaction log, and of a transacti
 rest.advertised.url Base of the URLs that the HTTP API returns. By default, it is built from the scheme and the Host header of the request.
 rest.consumer.instance.timeout.ms Idle time after which a consumer instance of the HTTP API is deleted.
 rest.consumers.max Maximum number of HTTP consumer instances on this broker. Principals that have only a few instances may exceed it by a quarter. Reads without a group have a separate limit of the same size.
-rest.host Address on which the HTTP API listens. Empty means all interfaces. The default is the address of the client listeners.
+rest.host Address on which the HTTP API listens. 0.0.0.0 means all IPv4 addresses, and :: includes IPv6. The default is the address of the client listeners.
 rest.port Port of the HTTP API for producing and consuming; -1 turns it off.
 rest.security.listener The listener whose TLS settings and users the HTTP API uses. The default is http.security.listener, or else the best protected listener.
 rest.security.protocol Security protocol of the HTTP API, if it differs from that of rest.security.listener. With a SASL protocol, clients send a password or a bearer token.

@@ -16,4 +16,4 @@ export const hasEmptyValue = (name: string): boolean =>
  * must therefore keep it. `docker/configure` has the same list.
  */
 export const isAlwaysRefusedEmpty = (name: string): boolean =>
-  name === 'authorizer.class.name' || name === 'admin.token';
+  /^(?:authorizer\.class\.name|admin\.token|(?:admin|registry|rest)\.host)$/.test(name);

@@ -1,11 +1,12 @@
 /**
- * Finds protections that are empty or have no effect. They fail the start, because the broker would be more open than
+ * Finds protections that are empty, misspelled or have no effect. They fail the start, because the broker would be more open than
  * its settings suggest. Each message also tells how to run without the protection.
  */
 import { isAlwaysRefusedEmpty } from './empty-values';
 import { baseKeyOfListenerKey } from './listener-keys';
 import { overrideOf } from './listener-overrides';
 import { guessedProtocols, type ParsedListeners, parseListeners } from './listeners';
+import { type MisspelledKey, misspellingError } from './misspelled-keys';
 
 const AUTHORIZER = 'authorizer.class.name';
 const MAP = 'listener.security.protocol.map';
@@ -28,6 +29,7 @@ export interface ProtectionInput {
   readonly unresolved: ReadonlyMap<string, string>;
   /** The variables that count as unset because they are empty, by the setting that each names. */
   readonly emptyVariables: ReadonlyMap<string, string>;
+  readonly misspelled: readonly MisspelledKey[];
   defaultValue(key: string): string | null;
 }
 
@@ -41,9 +43,9 @@ export function protectionErrors(input: ProtectionInput): string[] {
   const hasSecurity =
     [...listeners, ...controllers].some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT') ||
     [...settings].some(([name, text]) => OF_TLS_OR_SASL.test(name) && text.trim() !== '');
-  const empty = emptyProtections(input, hasSecurity);
-  // An empty value is often the cause of the other errors.
-  if (empty.length > 0) return empty;
+  const lost = [...emptyProtections(input, hasSecurity), ...misspelledProtections(input, hasSecurity)];
+  // These are often the cause of the other errors.
+  if (lost.length > 0) return lost;
   return [
     ...guessedProtocols(settings, defaultValue).map(
       ({ name, securityProtocol }) =>
@@ -113,12 +115,37 @@ const PROTECTIONS: readonly Protection[] = [
   },
 ];
 
+const keyOf = (name: string): string => baseKeyOfListenerKey(name) ?? name;
+
+function protectionOf(name: string, hasSecurity: boolean): Protection | undefined {
+  const protection = PROTECTIONS.find(({ keys }) => keys.test(keyOf(name)));
+  return protection?.needsSecurity && !hasSecurity ? undefined : protection;
+}
+
+/** In an `env_file` or a properties file, the quotes of `"${TOKEN}"` become part of the value. */
+const isBlank = (text: string): boolean => /^(["']?)\s*\1$/.test(text.trim());
+
+/** A misspelled key is harmless beside the right one, or if it asks for the default. */
+function misspelledProtections(
+  { defaultValue, misspelled, settings }: ProtectionInput,
+  hasSecurity: boolean,
+): string[] {
+  return misspelled.flatMap((one) => {
+    const { meant, text } = one;
+    // The misspelled key may be the only one that asks for security.
+    const protection = protectionOf(meant, hasSecurity || /SSL|SASL|:\/\/(?:localhost|127\.)/.test(text));
+    const inherited = settings.get(keyOf(meant)) ?? defaultValue(keyOf(meant));
+    const isHarmless =
+      settings.has(meant) || isBlank(text) || text.toLowerCase() === inherited?.toLowerCase();
+    return protection === undefined || isHarmless ? [] : misspellingError(one, protection.effect);
+  });
+}
+
 /** Compose and shells expand an unset variable to nothing, and a config provider returns nothing for an empty secret. */
 function emptyProtections(
   { defaultValue, emptyVariables, settings, unresolved }: ProtectionInput,
   hasSecurity: boolean,
 ): string[] {
-  const keyOf = (name: string): string => baseKeyOfListenerKey(name) ?? name;
   const causes = new Map<string, string>();
   for (const [name, variable] of emptyVariables) {
     const key = keyOf(name);
@@ -126,13 +153,13 @@ function emptyProtections(
     if (!settings.has(name) && !isInherited) causes.set(name, `${variable} is empty`);
   }
   for (const [name, text] of settings) {
-    if (text.trim() !== '') continue;
+    if (!isBlank(text)) continue;
     if (unresolved.has(name)) causes.set(name, `${name} has a variable that resolves to nothing`);
     else if (isAlwaysRefusedEmpty(name)) causes.set(name, `${name} is empty`);
   }
   return [...causes].flatMap(([name, cause]) => {
-    const protection = PROTECTIONS.find(({ keys }) => keys.test(keyOf(name)));
-    if (protection === undefined || (protection.needsSecurity && !hasSecurity)) return [];
+    const protection = protectionOf(name, hasSecurity);
+    if (protection === undefined) return [];
     const { effect, waiver = 'remove it' } = protection;
     return `${cause}, so ${effect}. Give it a value, or ${waiver} if that is intended.`;
   });
@@ -170,7 +197,6 @@ function unusedAuthentication(
   });
 }
 
-/** These also reveal an authorizer whose key is misspelled. */
 function unusedAclSettings(settings: ReadonlyMap<string, string>): string[] {
   const everyone = 'allow.everyone.if.no.acl.found';
   if (settings.has(AUTHORIZER) || settings.get(everyone) === 'true') return [];

@@ -297,6 +297,7 @@ function readConfig(
     memory,
     descriptorCount,
     emptyVariables: environment?.emptyVariables ?? new Map(),
+    unknownVariables: environment?.unknownVariables ?? new Map(),
   });
   const { config, errors, withoutEffect } = loaded;
   const warnings = [...loaded.warnings, ...loaded.doubts];

@@ -9,7 +9,7 @@ import { confluentLocalDefaults } from './confluent-local';
 import { createdTopics, type TopicSpecs } from './created-topics';
 import { type DataLocation, hasData, locateData, storedNodeId } from './data-location';
 import { debezium } from './debezium';
-import { emptyVariablesOf, ignoredVariables } from './ignored-variables';
+import { emptyVariablesOf, ignoredVariables, realSettingOf } from './ignored-variables';
 import { type DialectName, dialectOf, rivalsOf, suitsDebezium } from './image-choice';
 import { withLongerRetention } from './longer-retention';
 import { withSecurityVariables } from './security-variables';
@@ -40,6 +40,8 @@ export interface Environment extends ImageSettings {
   readonly topics: TopicSpecs | null;
   /** See `BrokerConfigInput`. */
   readonly emptyVariables: ReadonlyMap<string, string>;
+  /** See `BrokerConfigInput`. */
+  readonly unknownVariables: ReadonlyMap<string, string>;
   /**
    * Rewrites a message about settings to name the variables that set them, or could set them.
    * @param others  Settings from another source, which keep their names.
@@ -99,6 +101,9 @@ export function readEnvironment(
     dialect,
     topics,
     emptyVariables: emptyVariablesOf(sources),
+    unknownVariables: new Map(
+      [...sources.variables].filter(([one]) => ignored.unknown.includes(one) && realSettingOf(one) === null),
+    ),
     named,
     unknown: ignored.unknown,
     warnings: [

@@ -14,7 +14,7 @@ test.each([
   ['localhost', { listeners: 'PLAINTEXT://[::1]:9092' }],
   ['localhost', { listeners: 'SSL://:9093' }],
   ['localhost', { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' }],
-  ['', { listeners: 'SSL://:9093', 'admin.host': '' }],
+  ['::', { listeners: 'SSL://:9093', 'admin.host': '::' }],
   ['10.0.0.1', { listeners: 'SSL://:9093', 'admin.host': '10.0.0.1' }],
   ['', { listeners: 'SSL://:9093', 'admin.token': 'secret' }],
 ])('the admin port is at "%s" with %j', (host, settings) => {

@@ -1,0 +1,84 @@
+import { brokerKeys, loadBrokerConfig } from '../../../src/config/broker-config';
+import { readEnvironment } from '../../../src/config/environment/environment';
+import { variableFor } from '../../../src/config/environment/variables';
+import { STANDARD_AUTHORIZER } from '../../../src/config/protections';
+import { SeededRandom } from '../../sim/random';
+import { containerOf, type Variables } from './environment/compose-brokers';
+
+const errorsOf = (file: Variables) =>
+  loadBrokerConfig({ file: new Map(Object.entries(file)), overrides: new Map() }).errors;
+
+function errorsOfVariables(variables: Variables) {
+  const { settings, unknownVariables } = readEnvironment(containerOf(variables, {}), null);
+  return loadBrokerConfig({ file: settings, overrides: new Map(), unknownVariables }).errors;
+}
+
+const TLS = { listeners: 'SSL://:9092', 'ssl.keystore.location': '/own.pem' };
+
+test.each<[key: string, text: string, meant: string, others?: Variables]>([
+  ['log.retension.ms', '-1', 'log.retention.ms'],
+  ['log.retention.hour', '720', 'log.retention.hours', { 'log.retention.hours': '168' }],
+  ['log.retention.days', '30', 'log.retention.ms'],
+  ['log.retention.min', '43200', 'log.retention.ms'],
+  ['log.retention', 'forever', 'log.retention.ms'],
+  ['retention.ms', '-1', 'log.retention.ms'],
+  ['cleanup.policy', 'compact', 'log.cleanup.policy'],
+  ['log.cleaner.enabled', 'false', 'log.cleaner.enable'],
+  ['offset.retention.minutes', '99999', 'offsets.retention.minutes'],
+  ['KAFKA_LOG_RETENTION_MS', '-1', 'log.retention.ms'],
+  ['authoriser.class.name', STANDARD_AUTHORIZER, 'authorizer.class.name'],
+  ['authorizer.class', STANDARD_AUTHORIZER, 'authorizer.class.name'],
+  ['ADMIN_TOKEN', 'hunter2', 'admin.token'],
+  ['Console.Mode', 'off', 'console.mode'],
+  ['delete.topic.enabled', 'false', 'delete.topic.enable'],
+  ['listener', 'SASL_SSL://:9092', 'listeners'],
+  ['listener', 'PLAINTEXT://127.0.0.1:9092', 'listeners'],
+  ['ssl.client.authentication', 'required', 'ssl.client.auth', TLS],
+  ['listener.name.ssl.ssl.client.auht', 'required', 'listener.name.ssl.ssl.client.auth', TLS],
+])('%s=%s fails the start, and names %s', (key, text, meant, ...[others]) => {
+  const [error, ...more] = errorsOf({ ...others, [key]: text }) ?? [];
+  expect([error, more]).toEqual([expect.stringContaining(`${key} is not a setting`), []]);
+  expect(error).toContain(`Rename it to ${meant},`);
+  expect(error).not.toContain('hunter2');
+});
+
+test.each<Variables>([
+  { 'retention.ms': '1000', 'cleanup.policy': 'delete', 'log.retention.hour': '168' },
+  { 'retention.ms': '-1', 'log.retention.hours': '-1' },
+  { 'retention.bytes': '1000', 'log.retention.check.interval': '1000', 'log.retention.days': '' },
+  { 'delete.topic.enabled': 'TRUE', 'auto.create.topic.enable': 'false' },
+  { 'admin.tokn': 'old', 'admin.token': 'new' },
+  { 'security.protocol': 'SSL', 'host.name': 'kafka', 'admin.user': 'admin', ssl: 'true', log: 'debug' },
+  { listener: 'PLAINTEXT://:9092', 'ssl.client.authentication': 'required' },
+  { 'confluent.authorizer.class.name': 'other', 'zookeeper.ssl.client.auth': 'required' },
+])('%j loses nothing, and starts', (file) => {
+  expect(errorsOf(file)).toBeNull();
+});
+
+test('no typo in the key or variable of a retention or a protection leaves a broker running without it', () => {
+  const stated = Object.entries({
+    'log.retention.ms': '-1',
+    'log.retention.hours': '720',
+    'log.cleanup.policy': 'compact',
+    'offsets.retention.minutes': '99999',
+    'authorizer.class.name': STANDARD_AUTHORIZER,
+    'admin.token': 'secret',
+    'admin.host': 'localhost',
+    'console.mode': 'off',
+    'delete.topic.enable': 'false',
+  });
+  const started: string[] = [];
+  for (let seed = 0; seed < 300; seed++) {
+    const random = new SeededRandom(seed);
+    const [key, text] = random.pick(stated);
+    const at = random.pick([...key.slice(1)].map((_, index) => index));
+    const [one, next, letter] = [key[at]!, key[at + 1]!, random.pick([...'aeinst'])];
+    const slip = random.pick([next, one, next + one, letter + next, one + letter + next]);
+    const typo = key.slice(0, at) + slip + key.slice(at + 2);
+    if (brokerKeys.has(typo)) continue;
+    const variable = variableFor(random.pick(['KAFKA_', 'KAFKA_CFG_']), typo);
+    if (errorsOf({ [typo]: text }) === null) started.push(typo);
+    if (errorsOfVariables({ [variable]: text }) === null) started.push(variable);
+  }
+  expect(started).toEqual([]);
+});
