@@ -43,16 +43,16 @@ export async function reportOutages(context: RequestContext): Promise<OutagesRep
     const isUp = id === nodeId || (!isFenced && (fitness.reaches(nodeId, id) || fitness.isReachedByPeer(id)));
     return isUp && reason === null ? [] : { id, unfitMessage: reason && unfitMessage(id, reason) };
   });
+  const unreadable = allTopics(context).flatMap(({ isInternal, name }) =>
+    isInternal || permissions.sees(Operation.read, Resource.topic, name) ? [] : name,
+  );
   return {
     brokers: brokers.sort((left, right) => left.id - right.id),
     partitions: [...rows.values()]
       .sort((left, right) => Number(left.takesWrites) - Number(right.takesWrites))
       .slice(0, ROWS_MAX),
-    isRestricted:
-      !seesCluster ||
-      allTopics(context).some(
-        ({ isInternal, name }) => !isInternal && !permissions.sees(Operation.read, Resource.topic, name),
-      ),
+    isRestricted: !seesCluster || unreadable.length > 0,
+    unreadableTopics: unreadable.filter((name) => permissions.sees(Operation.describe, Resource.topic, name)),
     silencedCodes: problems.silenced(),
   };
 }

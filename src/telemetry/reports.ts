@@ -79,6 +79,8 @@ export interface OutagesReport {
   readonly partitions: readonly { topic: string; count: number; takesWrites: boolean; message: string }[];
   /** The user may not read all topics, or not describe the cluster. */
   readonly isRestricted: boolean;
+  /** Those that the user may describe but not read. */
+  readonly unreadableTopics: readonly string[];
   /** The value of `explain.silenced.codes`, for the problems that a client finds. */
   readonly silencedCodes: readonly string[];
 }

@@ -21,23 +21,28 @@ export interface Checked {
 }
 
 /** Any broker knows the outages of all, but one of release 0.7.0 does not report them. */
-async function findOutages(cluster: Cluster, nodeIds: readonly number[]): Promise<OutagesReport | undefined> {
-  for (const nodeId of [null, ...nodeIds]) {
-    const report = await requestReport(cluster, nodeId, 'outages', {});
-    if (report !== undefined) return report;
-  }
-  return undefined;
+async function findOutages(cluster: Cluster): Promise<OutagesReport | undefined> {
+  const report = await requestReport(cluster, null, 'outages', {});
+  return report ?? [...(await gatherReports(cluster, 'outages', {})).reports.values()][0];
+}
+
+/** A denied Fetch would itself be listed as a problem. */
+function avoidingDenials(options: CheckOptions, outages: OutagesReport | undefined): CheckOptions {
+  const unreadable = new Set(outages?.unreadableTopics);
+  const mayRead = (topic: string): boolean => !unreadable.has(topic);
+  return { mayRead, mayBelong: mayRead, ...options };
 }
 
 /** Shows what the client's principal may see. @throws BrokerConnectionError if no broker responds */
-export async function checkCluster(cluster: Cluster, options: CheckOptions): Promise<Checked> {
-  await options.beforeListing?.();
+export async function checkCluster(cluster: Cluster, ofCaller: CheckOptions): Promise<Checked> {
+  await ofCaller.beforeListing?.();
+  const outages = await findOutages(cluster);
+  const options = avoidingDenials(ofCaller, outages);
   const [ofClients, statuses, groupReports] = await Promise.all([
     clientProblems(cluster, {}, options),
     gatherReports(cluster, 'status', {}),
     gatherReports(cluster, 'groups', {}),
   ]);
-  const outages = await findOutages(cluster, [...statuses.reports.keys()]);
   const found: Problem[] = [];
   const unchecked = new Set<string>();
   const groups = joined(groupReports);

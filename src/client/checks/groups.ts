@@ -11,7 +11,7 @@ import type { Check } from './check';
 
 const HOUR_MS = 3_600_000;
 const RECENT_MS = 5 * 60_000;
-const REBALANCES_MIN = 5;
+const REBALANCES_MIN = 4;
 /** Each costs a request. */
 const LOOK_UPS_MAX = 200;
 
@@ -93,8 +93,8 @@ export async function checkRebalances({ cluster, found, groups, options }: Check
     if (options.nowMs - atMs <= RECENT_MS) counts.set(group, (counts.get(group) ?? 0) + 1);
   for (const { group, members, type } of groups) {
     const count = counts.get(group) ?? 0;
-    // Outside the classic protocol, every member that joins raises the epoch.
-    if (count < REBALANCES_MIN + (type === 'classic' ? 0 : members)) continue;
+    // In a rolling restart, every member leaves and joins once.
+    if (count < REBALANCES_MIN + 2 * members) continue;
     // Connect's workers rebalance whenever a connector is created, changed or deleted.
     if (type === 'classic' && (await describeWorkers(cluster, group)) !== null) continue;
     found({

@@ -88,6 +88,26 @@ test('a user who may not see a failed connector gets no all-clear', async () => 
   });
 });
 
+test('the check reads no topic that the user may only describe, and so causes no problem itself', async () => {
+  await startConnect();
+  await putStatus('connector-c', 'RUNNING');
+  await run('allow', 'guest', 'DESCRIBE TOPIC status');
+  await check('guest');
+  expect(simulated.services.events.all().filter(({ cause }) => cause?.type === 'denial')).toEqual([]);
+});
+
+test.each([
+  [9, []],
+  [10, ['warning frequent-rebalances g']],
+])('a group of three members has rebalanced %i times', async (count, expected) => {
+  simulated = await new SimulatedConsole(1).start();
+  await run('create', 't', '[[1]]');
+  for (const member of 'abc') await run('heartbeat', 'g', `consumer ${member} 0 t`);
+  for (let done = 3; done < count; done++)
+    await run('event', 'info', JSON.stringify({ kind: 'rebalance', group: 'g', message: 'again' }));
+  expect((await check()).found).toEqual(expected);
+});
+
 const COMPACT = { 'default.cleanup.policy': 'compact' };
 const LOGS = { ...COMPACT, groups: 'logs', 'logs.include': 'x, shop\\..*' };
 
