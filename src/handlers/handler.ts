@@ -114,7 +114,7 @@ export type ProduceHandler = Handler<ProduceRequest, InputOf<typeof ProduceRespo
 export interface OldProducers {
   /** Call it for each request of a version that KafkaJS uses. Returns null for a client that cannot be KafkaJS. */
   note(context: RequestContext): OldProducer | null;
-  /** For a request whose version `isOldProduce`. `produce` finds the forwarder on the connection. */
+  /** For Produce v3 to v7. `produce` finds the forwarder on the connection. */
   handle(
     request: ProduceRequest,
     context: RequestContext,

@@ -37,8 +37,8 @@ const isWritingCall = peerCall({
   response: json<boolean>(),
 });
 
-/** KafkaJS ends at v7. The versions before record batches are converted, and are not forwarded. */
-export const isOldProduce = (apiVersion: number): boolean => apiVersion <= 7 && apiVersion >= 3;
+/** The last one of KafkaJS. */
+export const OLD_PRODUCE_VERSION_MAX = 7;
 
 /** A stopping broker ends its hold much sooner, unless it is short of CPU time or dies. */
 const HOLD_MS_MAX = 3_000;
