@@ -96,6 +96,18 @@ describe.each([
     },
   );
 
+  test('a stream that has ended its writing still reads, and drops later writes', async () => {
+    const { client, seen, server } = await open();
+    client.allowHalfOpen = true;
+    const ended = once(client.resume(), 'end');
+    server.stream.endWriting();
+    await new Promise<void>((resolve) => server.stream.write([Buffer.from('late')], resolve));
+    await ended;
+    client.end(sent);
+    await waitUntil('the end', () => seen.end !== '');
+    expect([seen.end, seen.sizeBytes]).toEqual(['closed', sent.length]);
+  });
+
   test('a paused stream holds one read at most, even if Node starts to read again', async () => {
     const { client, seen, server } = await open();
     server.stream.pauseReading();
