@@ -32,7 +32,7 @@ export function backUpCluster(
   folder: string,
   warn: (message: string) => void,
 ): Promise<SavedBackup> {
-  return buildDirectory(folder, { command: 'backup' }, async (staged) => {
+  return buildDirectory(folder, { command: 'backup', mode: 0o700 }, async (staged) => {
     const createdMs = Date.now();
     const copies = new PartitionCopies(cluster, staged);
     const { brokers, cut } = await withoutCompaction(cluster, async (brokers) => {

@@ -48,7 +48,8 @@ function readable(path: string, bits: number): string[] {
 function expectOnlyOwnerAndGroup(name: string): void {
   expect(readable(at(name), 0o007)).toEqual([]);
   expect(readable(at(name), 0o700)).not.toEqual([]);
-  expect(readable(at(name), 0o070)).toEqual(readable(at(name), 0o700));
+  // No broker runs on the backup of a cluster, so the group needs no access to it.
+  expect(readable(at(name), 0o070)).toEqual(name === 'cluster-backup' ? [] : readable(at(name), 0o700));
 }
 
 unixTest(
