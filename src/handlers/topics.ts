@@ -28,6 +28,12 @@ export function topicAtArrival(
   return arrival.topicsByName.get(reference.name ?? reference.topic ?? '');
 }
 
+/** The context for a request that has waited before its authorization, which will see the present topics. */
+export const arrivingNow = (context: RequestContext): RequestContext => ({
+  ...context,
+  arrival: context.broker.metadata.image,
+});
+
 /**
  * The current state of a topic that existed when the request arrived. A topic that was created since is not found, even
  * if it has the name of an earlier one, because the request's authorization and validation have not covered it.

@@ -1,6 +1,8 @@
 /** Wraps the real handlers to apply fault rules. */
+
 import { ErrorCode, type FetchRequest, type ProduceRequest, type ShareFetchRequest } from '../../protocol';
 import type { BrokerServices, Handled, Handler, RequestContext } from '../handlers/handler';
+import { arrivingNow } from '../handlers/topics';
 import { withPromise } from '../handlers/with-promise';
 import type { MonotonicClock } from '../host/host';
 import { isControlRequest } from './common/control-client';
@@ -88,8 +90,8 @@ function obey(
     if (fault.action === 'silence' && handler.apiKey === PRODUCE_KEY)
       context.broker.rejectedBatches.rejectedAll(body as ProduceRequest, ErrorCode.REQUEST_TIMED_OUT);
     if (fault.action === 'silence') return silenced(context, options);
-    if (fault.action === 'error') return refusePartitions(fault, handler, body, context);
-    return handler.handle(body, context);
+    if (fault.action === 'error') return refusePartitions(fault, handler, body, arrivingNow(context));
+    return handler.handle(body, arrivingNow(context));
   };
   const end = (respond: Reply): Reply => {
     if (fault.action === 'loseAnswer') return 'close';

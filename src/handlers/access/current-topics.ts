@@ -1,10 +1,11 @@
 /** Lets a broker that lags behind the controller authorize a change of a topic that it has not heard of yet. */
+
 import { ErrorCode } from '../../../protocol';
 import { CLUSTER_NAME, Resource } from '../../security/authorizer/actions';
 import { everyRight } from '../../security/authorizer/permissions';
 import { delayed } from '../delayed';
 import type { Handled } from '../handler';
-import { findTopic, type TopicReference } from '../topics';
+import { arrivingNow, findTopic, type TopicReference } from '../topics';
 import { handledLater } from '../with-promise';
 import type { Guard } from './guard';
 
@@ -33,7 +34,7 @@ export const withCurrentTopics =
       const { timeoutMs = 0 } = request as { readonly timeoutMs?: number };
       const arriveAgain = (isCurrent: boolean): Handled<unknown> =>
         isCurrent
-          ? handler.handle(request, { ...context, arrival: broker.metadata.image })
+          ? handler.handle(request, arrivingNow(context))
           : { response: handler.errorResponse(request, ErrorCode.REQUEST_TIMED_OUT, context) };
       return handledLater(
         delayed((respond) =>

@@ -1,4 +1,5 @@
 /** Wraps the handlers to learn which clients are running, and what they use. */
+
 import {
   asOffset,
   asTimestamp,
@@ -22,7 +23,7 @@ import {
 } from '../../client/admin/offsets';
 import { IN_PROCESS_LISTENER } from '../../config/in-process-listener';
 import type { Handled, Handler, RequestContext } from '../../handlers/handler';
-import { findTopic } from '../../handlers/topics';
+import { arrivingNow, findTopic } from '../../handlers/topics';
 import { handledLater, withPromise } from '../../handlers/with-promise';
 import type { TopicImage } from '../../metadata/types';
 import { isControlRequest, SEED_CLIENT_ID } from '../common/control-client';
@@ -112,7 +113,9 @@ export class ClientWatch {
           return this.#handle(inner, body, context);
         lease.retain();
         return handledLater(
-          this.#gate.then(() => this.#handle(inner, body, context)).finally(() => lease.release()),
+          this.#gate
+            .then(() => this.#handle(inner, body, arrivingNow(context)))
+            .finally(() => lease.release()),
         );
       },
       errorResponse: (body, errorCode, context) => inner.errorResponse(body, errorCode, context),
