@@ -3,6 +3,7 @@
  * cluster, planned work therefore fails none of their requests. See docs/internals/decisions/0039-old-producers.md.
  */
 import { ErrorCode, type InputOf, type ProduceRequest, type ProduceResponse } from '../../protocol';
+import { HEADER_SIZE_BYTES, producerEpochOf } from '../../protocol/batch';
 import { json, peerCall, peerNotice } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
@@ -85,7 +86,7 @@ export class ClusterOldProducers implements OldProducers {
   }
 
   handle(request: ProduceRequest, context: RequestContext, produce: ProduceHandler): Handled<Response> {
-    const producer = this.note(context);
+    const producer = hasProducerEpoch(request) ? this.note(context) : null;
     if (producer === null) return produce.handle(request, context);
     producer.expectsResponses = request.acks !== 0;
     producer.mayQueue ||= idempotentCountOf(request) > 1;
@@ -201,6 +202,15 @@ export class ClusterOldProducers implements OldProducers {
       this.#holds.set(nodeId, this.#services().host.monotonic.after(Math.min(holdMs, HOLD_MS_MAX), release));
     } else if (this.#holds.size === 0) for (const release of this.#heldResponses.splice(0)) release();
   }
+}
+
+/**
+ * KafkaJS gives an epoch even without idempotence, where other clients give -1. Those must get Kafka's errors: forwarding
+ * and dismissal can store a batch twice, which only idempotence prevents.
+ */
+function hasProducerEpoch({ topicData }: ProduceRequest): boolean {
+  const records = topicData[0]?.partitionData[0]?.records;
+  return records != null && records.length >= HEADER_SIZE_BYTES && producerEpochOf(records, 0) >= 0;
 }
 
 function idempotentCountOf({ acks, topicData }: ProduceRequest): number {

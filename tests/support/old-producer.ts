@@ -10,6 +10,9 @@ interface Writing extends TestBatch {
   readonly transactionalId?: string;
 }
 
+/** Other clients give -1 as the epoch too. */
+const KAFKAJS_WITHOUT_IDEMPOTENCE = '-1/0/0';
+
 export class OldProducer {
   readonly #awaited: number[] = [];
 
@@ -33,7 +36,8 @@ export class OldProducer {
 
   /** Does not wait for the response. */
   send(text: string, { acks = -1, index = 0, transactionalId, ...batch }: Writing = {}): void {
-    const topicData = [{ name: 't', partitionData: [{ index, records: textBatch(text, batch) }] }];
+    const records = textBatch(text, { producer: KAFKAJS_WITHOUT_IDEMPOTENCE, ...batch });
+    const topicData = [{ name: 't', partitionData: [{ index, records }] }];
     if (acks !== 0) this.#awaited.push(this.client.sent);
     const body = { transactionalId: transactionalId ?? null, acks, timeoutMs: 30_000, topicData };
     this.client.send(ProduceRequest, this.version, body);

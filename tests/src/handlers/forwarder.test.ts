@@ -47,6 +47,11 @@ test('a client that has named its software gets the error', async () => {
   expect(await producer.write('a')).toBe(NOT_LEADER);
 });
 
+test('a client without idempotence that is not KafkaJS gets the error, and decides itself whether to retry', async () => {
+  const producer = await OldProducer.connect(await start(), 2);
+  expect(await producer.write('a', { producer: '-1/-1/-1' })).toBe(NOT_LEADER);
+});
+
 test('a batch with acks 0 is forwarded, and the connection stays open', async () => {
   const cluster = await start();
   const producer = await OldProducer.connect(cluster, 2);

@@ -61,6 +61,16 @@ test('a client that keeps writing to other brokers too gets one error, for recor
   expect(await cluster.read()).toBe(texts.join(' '));
 });
 
+test('another old client without idempotence gets no error for stored records, which its retry would duplicate', async () => {
+  const { cluster, first, second } = await start();
+  const producer = '-1/-1/-1';
+  const texts = await stopDuring(cluster, async (text) => {
+    second.send(text, { index: 1, producer });
+    return (await first.write(text, { producer })) !== NOT_LEADER;
+  });
+  expect(await cluster.read()).toBe(texts.slice(0, -1).join(' '));
+});
+
 test('a client that ignores the error does not prevent the stop', async () => {
   const { cluster, first } = await start();
   const { scheduler } = cluster.world;
