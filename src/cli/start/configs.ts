@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { descriptorsPerBroker } from '../../../storage';
 import { type BrokerConfig, brokerKeys, loadBrokerConfig } from '../../config/broker-config';
+import { SAMPLE_FILE, withoutSampleRetention } from '../../config/environment/base-files';
 import type { Environment } from '../../config/environment/environment';
 import { listElements } from '../../config/keys';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
@@ -332,7 +333,8 @@ function readFile(path: string, logger: Logger | null): ReadonlyMap<string, stri
   try {
     const { values, warnings } = readProperties(readFileSync(path));
     for (const warning of warnings) logger?.warn(warning);
-    return values;
+    if (!existsSync(SAMPLE_FILE)) return values;
+    return withoutSampleRetention(values, readProperties(readFileSync(SAMPLE_FILE)).values);
   } catch (error) {
     throw new UsageError(`Cannot read ${path}: ${(error as Error).message}`);
   }
