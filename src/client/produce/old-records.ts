@@ -1,6 +1,5 @@
 /** Keeps loaded records that the default retention would delete, and warns where a stated setting deletes or changes them. */
 
-import { retentionTimeUnitsMs } from '../../config/retention-settings';
 import { alterConfigs, DEFAULT_CONFIG, describeConfigs, ResourceType } from '../admin/configs';
 import type { Cluster } from '../cluster';
 
@@ -52,11 +51,13 @@ async function maybeKeep(
   return false;
 }
 
+const RETENTION_TIME = /^log\.retention\.(?:ms|minutes|hours)$/;
+
 /** As in Kafka, a topic describes the broker's retention in hours or minutes as a default. */
 async function hasStatedRetention(cluster: Cluster): Promise<boolean> {
   const { brokers } = await cluster.describe([]);
   const [configs = []] = await describeConfigs(cluster, [
     { type: ResourceType.broker, name: String(brokers[0]!.id) },
   ]);
-  return configs.some(({ name, source }) => retentionTimeUnitsMs.has(name) && source !== DEFAULT_CONFIG);
+  return configs.some(({ name, source }) => RETENTION_TIME.test(name) && source !== DEFAULT_CONFIG);
 }

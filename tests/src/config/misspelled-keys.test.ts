@@ -35,7 +35,8 @@ test.each<[key: string, text: string, meant: string, others?: Variables]>([
   ['listener', 'PLAINTEXT://127.0.0.1:9092', 'listeners'],
   ['ssl.client.authentication', 'required', 'ssl.client.auth', TLS],
   ['listener.name.ssl.ssl.client.auht', 'required', 'listener.name.ssl.ssl.client.auth', TLS],
-])('%s=%s fails the start, and names %s', (key, text, meant, ...[others]) => {
+])('%s=%s fails the start, and names %s', (...row) => {
+  const [key, text, meant, others] = row;
   const [error, ...more] = errorsOf({ ...others, [key]: text }) ?? [];
   expect([error, more]).toEqual([expect.stringContaining(`${key} is not a setting`), []]);
   expect(error).toContain(`Rename it to ${meant},`);
