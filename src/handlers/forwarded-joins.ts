@@ -6,6 +6,7 @@ import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
   coordinatorPartition,
+  ErrorCode,
   type InputOf,
 } from '../../protocol';
 import { COORDINATOR_CHANGES } from '../coordinator/transaction/joining';
@@ -20,9 +21,12 @@ type Response = InputOf<typeof AddPartitionsToTxnResponse>;
 /** The last one of KafkaJS. */
 const VERSION_MAX = 1;
 
-const isMisdirected = ({ resultsByTopicV3AndBelow = [] }: Response): boolean =>
+/** The markers of the previous transaction are late while a coordinator or a leader moves. */
+const PASSING: ReadonlySet<number> = new Set([...COORDINATOR_CHANGES, ErrorCode.CONCURRENT_TRANSACTIONS]);
+
+const mayPass = ({ resultsByTopicV3AndBelow = [] }: Response): boolean =>
   resultsByTopicV3AndBelow.some(({ resultsByPartition }) =>
-    resultsByPartition.some(({ partitionErrorCode }) => COORDINATOR_CHANGES.has(partitionErrorCode)),
+    resultsByPartition.some(({ partitionErrorCode }) => PASSING.has(partitionErrorCode)),
   );
 
 /** Replaces this broker's own response with the coordinator's, if the client needs that. */
@@ -50,7 +54,7 @@ export function withCoordinator(
     const index = coordinatorPartition(request.v3AndBelowTransactionalId, topic.partitions.length);
     const deadlineMs = monotonic.nowMs() + SEARCH_MS_MAX;
     let response = first;
-    while (isMisdirected(response) && monotonic.nowMs() < deadlineMs) {
+    while (mayPass(response) && monotonic.nowMs() < deadlineMs) {
       await delayed<void>((respond) =>
         monotonic.after(
           RETRY_MS,
