@@ -226,7 +226,11 @@ export class Fitness implements FitnessView {
   #findCutOff(cluster: FitnessCluster): UnfitReason | null {
     const brokers = cluster.brokers();
     const { nodeId } = this.#options;
-    if (cluster.hasController()) return brokers.get(nodeId)?.isFenced === true ? 'fenced' : null;
+    if (cluster.hasController()) {
+      // A broker asks to be fenced when it stops, and still forwards requests after that.
+      if (this.#isStopping && this.#cutOffReason === null) return null;
+      return brokers.get(nodeId)?.isFenced === true ? 'fenced' : null;
+    }
     for (const status of this.#statuses.byNodeId.values()) if (status.hasController) return 'isolated';
     if (!this.#hasRegistered) {
       // A node that starts knows no brokers, or an old list of them, until a controller tells it what is committed.

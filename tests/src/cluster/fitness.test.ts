@@ -268,3 +268,14 @@ test('a node that lacks a link to a voter is fit as soon as it has a controller'
   await pass(250);
   expect(fitness.reason).toBeNull();
 });
+
+test.each([
+  [0, 'stopping'],
+  [4_000, 'fenced'],
+])('a node that begins to stop after it has been fenced for %d ms remains %s', async (fencedMs, reason) => {
+  const { fitness, pass } = nodeOne([1, 2, 3], [2, 3], [1]);
+  await pass(fencedMs);
+  fitness.onStopping();
+  await pass(10_000);
+  expect(fitness.reason).toBe(reason);
+});
