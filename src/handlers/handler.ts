@@ -101,6 +101,8 @@ export interface OldProducer {
   /** Of its last request. */
   clientId: string | null;
   requestedMs: number;
+  /** The end of the last throttle time that it was told. Until then, KafkaJS queues its requests where no broker can see them. */
+  throttledUntilMs: number;
   expectsResponses: boolean;
   /** It has sent several idempotent records at once. KafkaJS then queues further requests where no broker can see them. */
   mayQueue: boolean;

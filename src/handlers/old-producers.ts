@@ -30,7 +30,7 @@ type Response = InputOf<typeof ProduceResponse>;
 /** The sender is stopping: delay the responses to old producers for this many milliseconds. 0 ends the delay. */
 const holdNotice = peerNotice({ name: 'old-producers.hold', since: '0.8.0', body: json<number>() });
 
-/** Whether an old producer with this client id has just written to the receiver. */
+/** Whether an old producer with this client id has just written to the receiver, or is throttled by it. */
 const isWritingCall = peerCall({
   name: 'old-producers.is-writing',
   since: '0.8.0',
@@ -134,6 +134,7 @@ export class ClusterOldProducers implements OldProducers {
       forwarder,
       clientId: null,
       requestedMs: 0,
+      throttledUntilMs: 0,
       expectsResponses: true,
       mayQueue: false,
       mustLeave: false,
@@ -189,7 +190,8 @@ export class ClusterOldProducers implements OldProducers {
     const sinceMs = host.monotonic.nowMs() - WRITING_MS;
     for (const { info } of counters.connections) {
       const producer = (info as ConnectionInfo).oldProducer;
-      if (producer?.clientId === clientId && producer.requestedMs > sinceMs) return true;
+      if (producer?.clientId !== clientId) continue;
+      if (Math.max(producer.requestedMs, producer.throttledUntilMs) > sinceMs) return true;
     }
     return false;
   }

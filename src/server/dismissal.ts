@@ -34,12 +34,13 @@ class Dismissal {
     return info.oldProducer!.forwarder.isIdle && (isClosed || (this.isEnded && this.#quietMs >= CLOSING_MS));
   }
 
-  check(elapsedMs: number): void {
+  check(elapsedMs: number, nowMs: number): void {
     const { info, isClosed, isEmpty, lastActiveMs, unsentSizeBytes } = this.connection;
     this.#quietMs = isEmpty && lastActiveMs === this.#lastActiveMs ? this.#quietMs + CHECK_MS : 0;
     this.#lastActiveMs = lastActiveMs;
     if (this.isEnded || isClosed || unsentSizeBytes > 0) return;
-    const { expectsResponses, mayQueue } = info.oldProducer!;
+    const { expectsResponses, mayQueue, throttledUntilMs } = info.oldProducer!;
+    if (throttledUntilMs > 0 && nowMs < throttledUntilMs + QUIET_MS) return;
     if (expectsResponses && this.#quietMs < (mayQueue || elapsedMs < PATIENCE_MS ? QUIET_MS : GAP_MS)) return;
     this.isEnded = true;
     this.#quietMs = 0;
@@ -56,8 +57,10 @@ export async function dismissOldProducers(
   const deadlineMs = clock.nowMs() + DISMISSAL_MS_MAX;
   const dismissals = connections.map((connection) => new Dismissal(connection));
   oldProducers.holdElsewhere(true);
+  // The leaders still apply their quotas to what is forwarded.
+  for (const connection of connections) connection.endThrottling();
   for (let elapsedMs = 0; clock.nowMs() < deadlineMs; elapsedMs += CHECK_MS) {
-    for (const dismissal of dismissals) dismissal.check(elapsedMs);
+    for (const dismissal of dismissals) dismissal.check(elapsedMs, clock.nowMs());
     if (dismissals.every(({ isOver }) => isOver)) break;
     if (elapsedMs === HOLD_MS) {
       oldProducers.holdElsewhere(false);

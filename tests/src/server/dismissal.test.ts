@@ -1,5 +1,12 @@
-import { MetadataRequest, MetadataResponse } from '../../../protocol';
+import {
+  AlterClientQuotasRequest,
+  AlterClientQuotasResponse,
+  MetadataRequest,
+  MetadataResponse,
+  ProduceResponse,
+} from '../../../protocol';
 import { DISMISSAL_MS_MAX } from '../../../src/server/dismissal';
+import { decodeReply } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
 import { OldProducer } from '../../support/old-producer';
 
@@ -141,4 +148,52 @@ test('newer clients of the other brokers are not delayed', async () => {
     return !first.client.isClosed;
   });
   expect(longestMs).toBeLessThan(100);
+});
+
+describe('a client that is above its quota', () => {
+  const LARGE = 'x'.repeat(1_400);
+
+  /** Both brokers throttle the client for about five seconds. */
+  async function startThrottled() {
+    const started = await start();
+    const { cluster, first, second } = started;
+    const entries = [
+      {
+        entity: [{ entityType: 'client-id', entityName: null }],
+        ops: [{ key: 'producer_byte_rate', value: 100, remove: false }],
+      },
+    ];
+    await cluster.request(1, AlterClientQuotasRequest, AlterClientQuotasResponse, 1, {
+      entries,
+      validateOnly: false,
+    });
+    await cluster.pass(500);
+    await first.write(LARGE);
+    await second.write(LARGE, { index: 1 });
+    return started;
+  }
+
+  const throttleMsOf = ({ client, version }: OldProducer): number =>
+    decodeReply(ProduceResponse, version, client.frames.at(-1)!).throttleTimeMs;
+
+  test('can send the request that it has kept back, which is stored and not throttled again', async () => {
+    const { cluster, first } = await startThrottled();
+    expect(throttleMsOf(first)).toBeGreaterThan(4_500);
+    void cluster.broker(1).stop();
+    await cluster.pass(throttleMsOf(first));
+    expect(first.client.isClosed).toBe(false);
+    await first.write('b');
+    expect(throttleMsOf(first)).toBe(0);
+    await cluster.stop(1);
+    expect(await cluster.read()).toBe(`${LARGE} b`);
+  });
+
+  test('is served at once if it ignores its throttle time', async () => {
+    const { cluster, first } = await startThrottled();
+    const { scheduler } = cluster.world;
+    const startMs = scheduler.nowMs;
+    void cluster.broker(1).stop();
+    expect(await first.write('b')).toBe(1);
+    expect(scheduler.nowMs - startMs).toBeLessThan(2_000);
+  });
 });
