@@ -20,7 +20,11 @@ test.each([
   ['import kafka', 'SIGINT', 'SIGINT'],
   ['import kafka --data-dir new', 'SIGTERM', 'SIGTERM'],
   ['export data --to new', 'SIGINT', 'SIGINT'],
-  ['start --data-dir kafka --host 127.0.0.1 --port 0 --admin-port -1', 'SIGINT', 130],
+  [
+    'start --data-dir kafka --host 127.0.0.1 --port 0 --admin-port -1 --override authorizer.class.name=none',
+    'SIGINT',
+    130,
+  ],
 ])('pyralog %s leaves nothing behind after %s', async (command, signal, outcome) => {
   const cwd = create({ 'interrupt.cjs': interrupting(signal) });
   const directories = [writeFiles(join(cwd, 'kafka'), sampleBroker())];
