@@ -60,7 +60,8 @@ test('an election ends if the leadership has moved on before the old leader resp
 });
 
 test('an election succeeds although the broker first hears of an earlier one', async () => {
-  const cluster = await MovingCluster.with([[4, 5, 3]]);
+  // With about half of all seeds, the leadership does not move, and the broker rightly reports that.
+  const cluster = await MovingCluster.with([[4, 5, 3]], { seed: 2 });
   await cluster.move([5, 4, 3]);
   await cluster.settled();
   const { metadata } = cluster.broker(2).services;
