@@ -1,9 +1,8 @@
 /** When empty pods may start a cluster, and when they must wait for one. */
-import assert from 'node:assert/strict';
-import type { Scenario } from './scenario';
 
-/** A release whose chart set no cluster id. */
-const WITHOUT_CLUSTER_ID = 'ff6f9f6b';
+import assert from 'node:assert/strict';
+import { EARLIER_RELEASE } from './release';
+import type { Scenario } from './scenario';
 
 export const founding: Scenario = {
   name: 'founding',
@@ -44,9 +43,9 @@ export const founding: Scenario = {
         assert.match(await release.upgrade({}, ''), /Empty pods only join/);
       },
     );
-    await check('empty pods join a cluster whose first chart set no id, and its voters stay', async () => {
+    await check('empty pods join a cluster of the last release, and its voters stay', async () => {
       await uninstall();
-      await release.installEarlier(WITHOUT_CLUSTER_ID, { replicas: 1, voters: 1 });
+      await release.installEarlier(EARLIER_RELEASE, { replicas: 1, voters: 1 });
       await release.shell('helm upgrade pyralog docker/chart --set image=$IMAGE,replicas=2 --wait');
       await release.shell('kubectl scale statefulset pyralog --replicas=3');
       await release.untilReady(3);
