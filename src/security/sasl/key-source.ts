@@ -65,9 +65,9 @@ export class KeySource {
     });
   }
 
-  /** No download has succeeded yet, and at least one has failed. */
+  /** There are no keys, and the last download has failed. */
   get isUnavailable(): boolean {
-    return this.keysDownload === 0 && this.#failures > 0;
+    return this.keys.length === 0 && this.#failures > 0;
   }
 
   /** Calls `done` when the running download ends, or else the next one, which this brings forward. Not for a file. */
@@ -99,6 +99,8 @@ export class KeySource {
       try {
         if (error !== null) throw error;
         this.#use(text!);
+        // A provider that is starting may publish an empty set. It revokes the known keys, but decides no login.
+        if (this.keys.length === 0) throw new Error('it has no key for signatures');
         this.keysDownload = this.lastDownload;
         this.#failures = 0;
       } catch (problem) {
@@ -132,7 +134,7 @@ export class KeySource {
 
   #logFailure({ message }: Error): void {
     this.#options.logger.error(
-      `The keys at ${this.#name} cannot be read; known keys stay in use: ${message}`,
+      `The keys at ${this.#name} cannot be read${this.keys.length > 0 ? '; known keys stay in use' : ''}: ${message}`,
     );
   }
 }

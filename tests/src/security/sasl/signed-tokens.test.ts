@@ -19,10 +19,10 @@ const stranger = newKey('stranger');
 function started(seed: number, settings: Record<string, string> = {}, isDown = false) {
   const world = createWorld(seed);
   const { host } = new SimulatedMachine(world);
-  const provider = { key: newKey('first'), isDown, delayMs: 3_000, downloadCount: 0 };
+  const provider = { key: newKey('first'), isDown, isEmpty: false, delayMs: 3_000, downloadCount: 0 };
   host.web.get = (_url, _options, done) => {
-    const { delayMs, isDown, key } = provider;
-    const text = JSON.stringify({ keys: [{ ...jwkOf(key.publicKey), kid: key.kid }] });
+    const { delayMs, isDown, isEmpty, key } = provider;
+    const text = JSON.stringify({ keys: isEmpty ? [] : [{ ...jwkOf(key.publicKey), kid: key.kid }] });
     provider.downloadCount++;
     host.monotonic.after(delayMs, () => (isDown ? done(new Error('status 503'), null) : done(null, text)));
   };
@@ -63,6 +63,17 @@ test('a login waits for the first keys, and for those after a rotation', async (
     expect(await ended([begin()])).toEqual(['done']);
     expect(await ended([begin(old)])).toEqual(['goes-on']);
   }
+});
+
+test('an empty key set revokes the known keys, but rejects no token for good', async () => {
+  const { begin, ended, mechanism, provider } = started(1);
+  expect(await ended([begin()])).toEqual(['done']);
+  provider.isEmpty = true;
+  expect(await ended([begin(stranger)])).toEqual(['undecided']);
+  expect(await ended([begin()])).toEqual(['undecided']);
+  expect(mechanism.obstacle!()).toMatch(/cannot be downloaded/);
+  provider.isEmpty = false;
+  await waitUntil('the keys', async () => (await ended([begin()]))[0] === 'done', { intervalMs: 1 });
 });
 
 test('while the provider is down, a token that needs new keys is undecided', async () => {
