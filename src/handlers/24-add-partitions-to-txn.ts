@@ -1,16 +1,16 @@
 import {
-  type AddPartitionsToTxnRequest,
-  type AddPartitionsToTxnResponse,
+  AddPartitionsToTxnRequest,
+  AddPartitionsToTxnResponse,
   asProducerId,
   ErrorCode,
   type InputOf,
 } from '../../protocol';
 import { inOrder } from '../base/in-order';
 import type { AddPartitions, TopicPartition } from '../coordinator/transaction/types';
-import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
+import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../metadata/internal-topics';
 import type { RespondWhen } from '../replicated/machine';
 import { asIs, delayed, type Protect } from './delayed';
-import { withCoordinator } from './forwarded-joins';
+import { withCoordinator } from './forwarded-transactions';
 import type { BrokerServices, Handler } from './handler';
 import { fencedAs } from './transactions';
 
@@ -35,7 +35,19 @@ export const addPartitionsToTxn: Handler<AddPartitionsToTxnRequest, Response> = 
     const own = delayed<Response>((respond, protect) =>
       joinTransactions(request, header.apiVersion, broker, respond(asIs), 'committed', protect),
     );
-    return { response: withCoordinator(request, context, own) };
+    return {
+      response: withCoordinator(context, own, {
+        request: AddPartitionsToTxnRequest,
+        response: AddPartitionsToTxnResponse,
+        body: request,
+        topicName: TRANSACTION_STATE_TOPIC_NAME,
+        key: request.v3AndBelowTransactionalId,
+        errorCodesOf: ({ resultsByTopicV3AndBelow = [] }) =>
+          resultsByTopicV3AndBelow.flatMap(({ resultsByPartition }) =>
+            resultsByPartition.map(({ partitionErrorCode }) => partitionErrorCode),
+          ),
+      }),
+    };
   },
   errorResponse(request, errorCode, { header }) {
     const transactions = transactionsOf(request, header.apiVersion);

@@ -1,12 +1,13 @@
 import {
-  type AddOffsetsToTxnRequest,
-  type AddOffsetsToTxnResponse,
+  AddOffsetsToTxnRequest,
+  AddOffsetsToTxnResponse,
   asProducerId,
   ErrorCode,
   type InputOf,
 } from '../../protocol';
-import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
+import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../metadata/internal-topics';
 import { delayed } from './delayed';
+import { withCoordinator } from './forwarded-transactions';
 import type { Handler } from './handler';
 import { keptIn, whenInternalTopic } from './internal-topics';
 import { fencedAs } from './transactions';
@@ -18,6 +19,7 @@ type Response = InputOf<typeof AddOffsetsToTxnResponse>;
  *
  * Behaviour: adds the partition of `__consumer_offsets` that stores the group to the transaction. If
  * librdkafka then sends no offsets for 1.5 seconds, its connection is closed, which makes it look for the group's coordinator again.
+ * Up to v1, a broker that is not the coordinator forwards the request, as it does with old versions of Produce.
  * Versions: v2 PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before).
  */
 export const addOffsetsToTxn: Handler<AddOffsetsToTxnRequest, Response> = {
@@ -25,29 +27,37 @@ export const addOffsetsToTxn: Handler<AddOffsetsToTxnRequest, Response> = {
   handle(request, context) {
     const { groupId, producerEpoch, transactionalId } = request;
     const { awaitedOffsets, transactions } = context.broker;
+    const own = delayed<Response>((respond, protect) => {
+      const done = respond((errorCode: ErrorCode) => ({
+        throttleTimeMs: 0,
+        errorCode: fencedAs(errorCode, context.header.apiVersion >= 2),
+      }));
+      whenInternalTopic(
+        CONSUMER_OFFSETS_TOPIC_NAME,
+        context.broker,
+        protect(() => {
+          const partition = keptIn(CONSUMER_OFFSETS_TOPIC_NAME, groupId, context.broker);
+          if (partition === null) return done(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+          const producerId = asProducerId(request.producerId);
+          const partitions = [{ topic: CONSUMER_OFFSETS_TOPIC_NAME, partition }];
+          transactions.addPartitions(
+            { transactionalId, producerId, producerEpoch, partitions, transactionVersion: 0 },
+            protect((errorCode) => {
+              if (errorCode === ErrorCode.NONE) awaitedOffsets.expect(transactionalId, context.connection);
+              done(errorCode);
+            }),
+          );
+        }),
+      );
+    });
     return {
-      response: delayed((respond, protect) => {
-        const done = respond((errorCode: ErrorCode) => ({
-          throttleTimeMs: 0,
-          errorCode: fencedAs(errorCode, context.header.apiVersion >= 2),
-        }));
-        whenInternalTopic(
-          CONSUMER_OFFSETS_TOPIC_NAME,
-          context.broker,
-          protect(() => {
-            const partition = keptIn(CONSUMER_OFFSETS_TOPIC_NAME, groupId, context.broker);
-            if (partition === null) return done(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-            const producerId = asProducerId(request.producerId);
-            const partitions = [{ topic: CONSUMER_OFFSETS_TOPIC_NAME, partition }];
-            transactions.addPartitions(
-              { transactionalId, producerId, producerEpoch, partitions, transactionVersion: 0 },
-              protect((errorCode) => {
-                if (errorCode === ErrorCode.NONE) awaitedOffsets.expect(transactionalId, context.connection);
-                done(errorCode);
-              }),
-            );
-          }),
-        );
+      response: withCoordinator(context, own, {
+        request: AddOffsetsToTxnRequest,
+        response: AddOffsetsToTxnResponse,
+        body: request,
+        topicName: TRANSACTION_STATE_TOPIC_NAME,
+        key: transactionalId,
+        errorCodesOf: ({ errorCode }) => [errorCode],
       }),
     };
   },

@@ -6,7 +6,7 @@ import type { MemoryBudget } from '../config/memory-limits';
 import type { GroupCoordinator } from '../coordinator/group/all/coordinator';
 import type { ShareStates } from '../coordinator/share-state/types';
 import type { JoinTransaction } from '../coordinator/transaction/joining';
-import type { TransactionCoordinator } from '../coordinator/transaction/types';
+import type { MissingRecordsCheck, TransactionCoordinator } from '../coordinator/transaction/types';
 import type { Host, Stream, StreamHandler } from '../host/host';
 import type { PartitionProblem } from '../metadata/availability';
 import type { MetadataRecord } from '../metadata/records';
@@ -169,6 +169,8 @@ export interface BrokerServices {
   readonly rejectedBatches: RejectedBatches;
   /** null for a single broker. */
   readonly oldProducers: OldProducers | null;
+  /** null for a single broker. */
+  readonly missingRecords: MissingRecordsCheck | null;
   readonly awaitedOffsets: AwaitedOffsets;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;

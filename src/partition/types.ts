@@ -301,6 +301,8 @@ export interface Partition {
   ): void;
   /** The committed state of all producers that have not expired. */
   describeProducers(): Iterable<ProducerDescription>;
+  /** Whether the producer has written records that no marker has ended yet, including uncommitted ones. */
+  hasOpenTransaction(producerId: number): boolean;
   /** Returns why a producer that is new to this partition does not fit into memory, or null. */
   admitProducer(producerId: number): string | null;
   /**

@@ -251,7 +251,7 @@ export const ROWS: Partial<Record<ErrorName, Readonly<Row>>> = {
   PRODUCER_FENCED: FENCED,
   INVALID_PRODUCER_EPOCH: FENCED,
   INVALID_TXN_STATE: [
-    'The producer wrote or committed outside an open transaction, or another producer with the same transactional.id has fenced it.',
+    'The producer wrote or committed outside an open transaction, or another producer with the same transactional.id has fenced it. The commit of KafkaJS also fails if the client has dropped records.',
     'Begin a transaction before sending, and end it within transaction.timeout.ms. Give each running instance its own transactional.id.',
   ],
   INVALID_PRODUCER_ID_MAPPING: [

@@ -124,6 +124,10 @@ export class RemotePartition implements Partition {
     return null;
   }
 
+  hasOpenTransaction(): boolean {
+    return false;
+  }
+
   describeProducers(): Iterable<ProducerDescription> {
     return [];
   }

@@ -363,7 +363,9 @@ export class TransactionalProducer extends Producer {
       attempts++;
       const response = await this.request(node, exchange, body, requesting);
       // After a retry it is unknown whether the first request had already ended the transaction.
-      if (overCodes.has(response.errorCode) && attempts === 1) transaction.ended(false, 0);
+      // Up to v1, a broker may have retried it by forwarding.
+      const isFirst = attempts === 1 && this.versionOf(EndTxnRequest, versionMin, versionMax) > 1;
+      if (overCodes.has(response.errorCode) && isFirst) transaction.ended(false, 0);
       this.#goOn(response.errorCode, `EndTxn of ${transaction.name}`);
       if (!this.#isNewer) return;
       check(response.producerId >= 0, () => `EndTxn of ${transactionalId} gives no epoch to go on with`);

@@ -1,0 +1,202 @@
+import {
+  AddOffsetsToTxnRequest,
+  AddOffsetsToTxnResponse,
+  AddPartitionsToTxnRequest,
+  AddPartitionsToTxnResponse,
+  ApiVersionsRequest,
+  DescribeTransactionsRequest,
+  DescribeTransactionsResponse,
+  EndTxnRequest,
+  EndTxnResponse,
+  errorName,
+  FindCoordinatorRequest,
+  FindCoordinatorResponse,
+  InitProducerIdRequest,
+  InitProducerIdResponse,
+  OffsetFetchRequest,
+  OffsetFetchResponse,
+  TxnOffsetCommitRequest,
+  TxnOffsetCommitResponse,
+} from '../../../protocol';
+import { decodeReply } from '../../support/memory-client';
+import { MovingCluster } from '../../support/moving-cluster';
+import { OldProducer } from '../../support/old-producer';
+
+const INDEXES = [0, 1, 2];
+const transactionalId = 'app';
+const groupId = 'group';
+const otherThan = (nodeId: number): number => (nodeId % 3) + 1;
+
+/** A transactional producer with the versions of KafkaJS. Each of the three brokers leads one partition. */
+async function start(seed = 1) {
+  const cluster = await MovingCluster.with(
+    [
+      [1, 2, 3],
+      [2, 3, 1],
+      [3, 1, 2],
+    ],
+    {
+      seed,
+      nodeIds: [1, 2, 3],
+      config: { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' },
+    },
+  );
+  const find = async (key: string, keyType: number): Promise<number> =>
+    (await cluster.request(1, FindCoordinatorRequest, FindCoordinatorResponse, 3, { key, keyType })).nodeId;
+  const [coordinatorId, groupCoordinatorId] = [await find(transactionalId, 1), await find(groupId, 0)];
+  await cluster.pass(500);
+  const { producerEpoch, producerId } = await cluster.request(
+    coordinatorId,
+    InitProducerIdRequest,
+    InitProducerIdResponse,
+    1,
+    { transactionalId, transactionTimeoutMs: 60_000 },
+  );
+  const identity = { transactionalId, producerId, producerEpoch };
+  const connection = await OldProducer.connect(cluster, coordinatorId);
+  const sequences = [0, 0, 0];
+  return {
+    cluster,
+    connection,
+    coordinatorId,
+    groupCoordinatorId,
+    identity,
+    async add(partitions: number[]): Promise<void> {
+      await cluster.request(coordinatorId, AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, 1, {
+        v3AndBelowTransactionalId: transactionalId,
+        v3AndBelowProducerId: producerId,
+        v3AndBelowProducerEpoch: producerEpoch,
+        v3AndBelowTopics: [{ name: 't', partitions }],
+      });
+    },
+    async write(index: number): Promise<void> {
+      const producer = `${producerId}/${producerEpoch}/${sequences[index]!++}`;
+      expect(
+        await connection.write('a', { index, transactionalId, isTransactional: true, producer }),
+      ).toEqual(expect.any(Number));
+    },
+    async end(committed: boolean, nodeId = coordinatorId, version = 1): Promise<string> {
+      const request = { ...identity, committed };
+      return errorName(
+        (await cluster.request(nodeId, EndTxnRequest, EndTxnResponse, version, request)).errorCode,
+      );
+    },
+    async state(): Promise<string> {
+      await cluster.pass(200);
+      const { transactionStates } = await cluster.request(
+        coordinatorId,
+        DescribeTransactionsRequest,
+        DescribeTransactionsResponse,
+        0,
+        { transactionalIds: [transactionalId] },
+      );
+      return transactionStates[0]!.transactionState;
+    },
+  };
+}
+
+test.each([1, 2, 3])(
+  'a commit is aborted exactly if an added partition has no records, seed %i',
+  async (seed) => {
+    const { add, cluster, end, state, write } = await start(seed);
+    const { random } = cluster.world;
+    const outcomes = new Set<boolean>();
+    for (let round = 0; round < 20; round++) {
+      const added = INDEXES.filter((index) => index === round % 3 || random.chance(0.6));
+      const written = added.filter(() => random.chance(0.75));
+      await add(added);
+      for (const index of written) await write(index);
+      const isWhole = written.length === added.length;
+      outcomes.add(isWhole);
+      expect([await end(true, random.between(1, 3)), await state()]).toEqual(
+        isWhole ? ['NONE', 'CompleteCommit'] : ['INVALID_TXN_STATE', 'CompleteAbort'],
+      );
+    }
+    expect(outcomes.size).toBe(2);
+  },
+);
+
+test('a repeated commit succeeds, also while its markers are being written', async () => {
+  const { add, cluster, coordinatorId, end, write } = await start();
+  await add(INDEXES);
+  for (const index of INDEXES) await write(index);
+  cluster.world.network.faults.delayMs = 2;
+  for (let count = 0; count < 5; count++) expect(await end(true, coordinatorId)).toBe('NONE');
+});
+
+test('a leader that does not answer does not abort the transaction', async () => {
+  const { add, cluster, coordinatorId, end, write } = await start();
+  await add(INDEXES);
+  for (const index of INDEXES) await write(index);
+  cluster.crash(otherThan(coordinatorId));
+  expect(await end(true)).toBe('NONE');
+});
+
+test.each([0, 2])('a commit of v%i may leave an added partition empty, as in Kafka', async (version) => {
+  const { add, coordinatorId, end } = await start();
+  await add([0]);
+  expect(await end(true, coordinatorId, version)).toBe('NONE');
+});
+
+test('a client that has named its software may leave an added partition empty', async () => {
+  const {
+    add,
+    cluster,
+    connection: { client },
+    identity,
+  } = await start();
+  await add([0]);
+  client.send(ApiVersionsRequest, 3, { clientSoftwareName: 'sarama', clientSoftwareVersion: '1' });
+  client.send(EndTxnRequest, 1, { ...identity, committed: true });
+  await cluster.eventually(() => client.frames.length === 2);
+  expect(errorName(decodeReply(EndTxnResponse, 1, client.frames[1]!).errorCode)).toBe('NONE');
+});
+
+test('any broker takes an abort up to v1', async () => {
+  const { add, coordinatorId, end, state } = await start();
+  await add([0]);
+  const nodeId = otherThan(coordinatorId);
+  expect([await end(false, nodeId, 2), await end(false, nodeId), await state()]).toEqual([
+    'NOT_COORDINATOR',
+    'NONE',
+    'CompleteAbort',
+  ]);
+});
+
+test('any broker takes the offsets of a transaction up to v1', async () => {
+  const { cluster, coordinatorId, end, groupCoordinatorId, identity, state } = await start();
+  const add = async (version: number): Promise<string> => {
+    const { errorCode } = await cluster.request(
+      otherThan(coordinatorId),
+      AddOffsetsToTxnRequest,
+      AddOffsetsToTxnResponse,
+      version,
+      { ...identity, groupId },
+    );
+    return errorName(errorCode);
+  };
+  const send = async (version: number): Promise<string> => {
+    const { topics } = await cluster.request(
+      otherThan(groupCoordinatorId),
+      TxnOffsetCommitRequest,
+      TxnOffsetCommitResponse,
+      version,
+      {
+        ...identity,
+        groupId,
+        topics: [
+          { name: 't', partitions: [{ partitionIndex: 0, committedOffset: 7, committedMetadata: null }] },
+        ],
+      },
+    );
+    return errorName(topics[0]!.partitions[0]!.errorCode);
+  };
+  expect([await add(2), await add(1)]).toEqual(['NOT_COORDINATOR', 'NONE']);
+  expect([await send(2), await send(1)]).toEqual(['NOT_COORDINATOR', 'NONE']);
+  expect([await end(true), await state()]).toEqual(['NONE', 'CompleteCommit']);
+  const { topics } = await cluster.request(groupCoordinatorId, OffsetFetchRequest, OffsetFetchResponse, 5, {
+    groupId,
+    topics: [{ name: 't', partitionIndexes: [0] }],
+  });
+  expect(topics[0]!.partitions[0]!.committedOffset).toBe(7);
+});
