@@ -44,7 +44,7 @@ async function renews(release: Release): Promise<void> {
   assert.deepEqual(await release.readyPods(), before);
 }
 
-/** The example of release 0.4.0, with one of the two JAAS lines in a mounted file. */
+/** Users of one's own, with one of the two JAAS lines in a mounted file. */
 async function takesOwnSettings(release: Release): Promise<void> {
   const jaas =
     'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret" user_admin="secret";';
@@ -54,6 +54,9 @@ async function takesOwnSettings(release: Release): Promise<void> {
   await release.install({
     securityProtocol: 'SASL_PLAINTEXT',
     config: {
+      // The volumes have ACLs, so the brokers would not start without an authorizer.
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:admin',
       'sasl.enabled.mechanisms': 'PLAIN',
       'sasl.mechanism.controller.protocol': 'PLAIN',
       'java.security.auth.login.config': '/etc/pyralog/secrets/pyralog-passwords/jaas.conf',
