@@ -31,7 +31,7 @@ export function topicAtArrival(
 /** The context for a request that has waited before its authorization, which will see the present topics. */
 export const arrivingNow = (context: RequestContext): RequestContext => ({
   ...context,
-  arrival: context.broker.metadata.image,
+  arrival: context.broker.metadata?.image,
 });
 
 /**
