@@ -98,7 +98,7 @@ export async function checkHttpLogins({ cluster, found, options }: Check): Promi
       subject: CLUSTER,
       firstAtMs: latest.atMs,
       lastAtMs: latest.atMs,
-      cause: latest.message,
+      cause: `${latest.message}.`,
       remedy: 'Check the credentials of the client at that address.',
     });
 }

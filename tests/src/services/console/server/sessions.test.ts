@@ -167,7 +167,10 @@ describe('a broker with logins and test controls', () => {
     await expect(client().logIn(alice.user, 'wrong')).rejects.toThrow();
     expect((await root.call('overview', {})).problems).toContainEqual({
       level: 'warn',
-      message: expect.stringMatching(/^Failed authentication with 127.0.0.1 on the console/),
+      message: expect.stringMatching(
+        /^The cluster: Failed authentication with 127.0.0.1 on the console.*\w\. Check/,
+      ),
+      details: expect.objectContaining({ count: 1 }),
     });
   });
 
