@@ -22,6 +22,11 @@ import {
   withRegistry,
   withRegistryOptions,
 } from './registry-options';
+import {
+  type CompatibilityArguments,
+  showOrSetCompatibility,
+  withCompatibilityOptions,
+} from './schema-compatibility';
 import { diffLines, layOut } from './schema-diff';
 import { readableMessages, readableRejection } from './schema-messages';
 import { commandConfigOption } from './security-options';
@@ -134,6 +139,12 @@ export function schemaCommand(command: Argv): Argv {
           })
           .positional('to', { type: 'string', describe: 'Version or file', defaultDescription: 'latest' }),
       run(diff),
+    )
+    .command(
+      'compatibility [subject]',
+      'Show or set the compatibility level of a subject, or the default',
+      withCompatibilityOptions,
+      run(({ client }, argv: With<CompatibilityArguments>) => showOrSetCompatibility(client, argv)),
     )
     .command(
       'delete <subject> [number]',

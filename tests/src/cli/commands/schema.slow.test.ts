@@ -63,7 +63,7 @@ const note = { name: 'note', type: ['null', 'string'], default: null };
 
 test('the declarations can be read for completion and usage errors', () => {
   const { commands } = outlineOf('pyralog', '', declare).commands.get('schema')!;
-  expect([...commands.keys()]).toEqual(['list', 'get', 'add', 'check', 'diff', 'delete']);
+  expect([...commands.keys()]).toEqual(['list', 'get', 'add', 'check', 'diff', 'compatibility', 'delete']);
 });
 
 test('a subject is added to, checked, compared, listed and deleted', async () => {
@@ -291,4 +291,23 @@ test('--table prints the rows of an Avro topic, now or at a time, and refuses wh
   expect(await run('consume counts --table')).toBe('{"(key)":"k","(value)":"0x0000000001312d01"}\n');
   expect(await run('consume people --table -o end')).toContain('leave out --offset');
   expect(await run('consume people --at 2026-05-02')).toContain('--at needs --table');
+});
+
+test('the compatibility level is shown and set, for a subject and as the default', async () => {
+  save('old.avsc', order(2));
+  save('new.avsc', order(2, { name: 'count', type: 'int' }));
+  await run('schema add c/d @old.avsc');
+  expect(await run('schema compatibility c/d')).toBe('c/d: BACKWARD\n');
+  expect(await run('schema compatibility c/d --set forward')).toBe('c/d: FORWARD\n');
+  expect(await run('schema add c/d @new.avsc')).toContain('version 2');
+  expect(await run('schema compatibility')).toBe('Default: BACKWARD\n');
+  expect(JSON.parse(await run('schema compatibility --set FULL --json'))).toEqual({
+    subject: null,
+    compatibility: 'FULL',
+  });
+  expect(await run('schema compatibility typo')).toBe(
+    '! Warning: subject typo has no versions yet\ntypo: FULL\n',
+  );
+  await run('schema compatibility --set BACKWARD');
+  await expect(run('schema compatibility c/d --set sideways')).rejects.toThrow('Invalid values');
 });
