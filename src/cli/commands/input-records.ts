@@ -1,5 +1,7 @@
 /** Parses records from standard input: lines of text, or with `--json` the records of a seed file. */
+
 import type { NewHeader } from '../../../protocol/batch';
+import { textOf } from '../../client/cdc/json-fields';
 import type { ProducedRecord } from '../../client/produce/producer';
 import {
   dataFields,
@@ -37,6 +39,8 @@ export interface InputOptions {
 
 /** A record with the number of its line, for error messages. */
 export interface InputRecord extends ProducedRecord {
+  /** The topic that the input names for this record. */
+  readonly source?: string | undefined;
   readonly line: number;
   /** What a decoded record says about its stored form. */
   readonly stored?: Readonly<Record<'key' | 'value', { framing: Framing | null; message: string | null }>>;
@@ -169,6 +173,7 @@ export class InputRecords {
       }
       const record = recordOf(fields, nowMs, (kind, message) => this.#warnOnce(kind, line, message));
       const { partition } = record;
+      const topic = fields.get('topic');
       const bytesOf = (side: 'key' | 'value'): Buffer | null => {
         const own = fields.get(side);
         if (this.#options.encoded?.includes(side))
@@ -186,6 +191,7 @@ export class InputRecords {
       const copy = {
         timestamp: this.#options.timestamp ?? record.timestamp,
         partition,
+        source: topic?.kind === 'string' ? textOf(topic) : undefined,
         key,
         value,
         headers,

@@ -19,6 +19,7 @@ import {
 import { type InputRecord, InputRecords } from './input-records';
 import { ArgumentError, tell, write } from './output';
 import { oldRecordKeeper } from './produce-old-records';
+import { PLACEMENTS, type PlacementArguments, recordPlacer } from './produce-placement';
 import {
   hasRegistryOption,
   namesRegistry,
@@ -30,14 +31,12 @@ import { inSession, type Session, type SessionArguments, withSessionOptions } fr
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
-interface ProduceArguments extends SessionArguments, RegistryArguments, SchemaArguments {
+interface ProduceArguments extends SessionArguments, RegistryArguments, SchemaArguments, PlacementArguments {
   readonly encode: boolean | undefined;
-  readonly topic: string;
   readonly key: string | undefined;
   readonly keyDelimiter: string | undefined;
   readonly delimiter: string | undefined;
   readonly header: readonly string[];
-  readonly partition: number | undefined;
   readonly acks: string;
   readonly compression: (typeof codecs)[number];
   readonly nullOnEmpty: boolean;
@@ -75,6 +74,12 @@ export function produceCommand(command: Argv): Argv {
       describe: 'Partition of every record',
       defaultDescription: 'by key, or round-robin without a key',
     })
+    .option('partition-by', {
+      choices: PLACEMENTS,
+      describe: 'With --json: put a record in the partition of its key, or in the one that the input names',
+      defaultDescription: "key if the record's topic has another number of partitions, otherwise input",
+    })
+    .conflicts('partition', 'partition-by')
     .option('acks', {
       alias: ['a', 'request-required-acks'],
       type: 'string',
@@ -175,14 +180,16 @@ async function produce(session: Session, argv: ProduceArguments, encoders: Encod
     }
   };
   const keepOld = oldRecordKeeper(session.cluster, argv.topic, producer.partitionCount);
-  const writeBatch = async (batch: readonly InputRecord[]): Promise<void> => {
+  const place = recordPlacer(session.cluster, argv, producer.partitionCount);
+  const writeBatch = async (records: readonly InputRecord[]): Promise<void> => {
+    const batch = await place(records);
     // A test may choose --timestamp in order to see its records expire.
     if (argv.timestamp === undefined) await keepOld(batch);
     await report(await written(producer, batch));
   };
   const send = (chunk: Buffer, isLast: boolean): Promise<void> => {
     const records = input.add(chunk, isLast, Date.now());
-    return writeAll(producer, encoders === null ? records : encodeRecords(records, encoders), writeBatch);
+    return writeAll(encoders === null ? records : encodeRecords(records, encoders), writeBatch);
   };
   // While one chunk is being written, further input accumulates in the pipe: batches grow under load, and a
   // single typed line is sent at once.
@@ -216,7 +223,6 @@ async function* chunksOfInput(input: InputRecords): AsyncGenerator<Buffer> {
 
 /** Writes records in batches. If a line is invalid, the preceding ones are still written. */
 async function writeAll(
-  producer: Producer,
   records: Iterable<InputRecord>,
   writeBatch: (batch: readonly InputRecord[]) => Promise<void>,
 ): Promise<void> {
@@ -231,17 +237,12 @@ async function writeAll(
     for (const record of records) {
       const ownSizeBytes = dataSizeOf(record);
       if (batch.length === BATCH_RECORDS_MAX || sizeBytes + ownSizeBytes > BATCH_SIZE_BYTES_MAX) await send();
-      batch.push(placed(record, producer.partitionCount));
+      batch.push(record);
       sizeBytes += ownSizeBytes;
     }
   } finally {
     await send();
   }
-}
-
-/** A copy of a topic may have fewer partitions: records of the missing ones are partitioned by key. */
-function placed(record: InputRecord, partitionCount: number): InputRecord {
-  return (record.partition ?? 0) < partitionCount ? record : { ...record, partition: null };
 }
 
 async function written(producer: Producer, batch: readonly InputRecord[]): Promise<readonly Written[]> {

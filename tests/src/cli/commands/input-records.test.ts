@@ -104,7 +104,9 @@ test('what consume --json prints becomes the same record', () => {
   const lines = records.map((record) =>
     recordJson({ ...record, topic: 't', offset: 9, leaderEpoch: 0, isAppendTime: false }).trim(),
   );
-  expect(read(lines, { json: true })).toEqual(records.map((record, at) => ({ ...record, line: at + 1 })));
+  expect(read(lines, { json: true })).toEqual(
+    records.map((record, at) => ({ ...record, line: at + 1, source: 't' })),
+  );
 });
 
 test('fields may be left out; options of the command win or add', () => {
