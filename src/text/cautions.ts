@@ -8,3 +8,6 @@ export const SEEK_CAUTION =
 
 export const NEW_GROUP_CAUTION =
   'A new group has no offsets, so it skips or repeats records unless you set them first (see `pyralog group seek --help`).';
+
+export const SNAPSHOT_CAUTION =
+  'The connector loses its position and reads its whole source again, so consumers receive every row once more. Rows that were deleted since its last position get no event: they stay in the topics, and in whatever consumers have built from them.';

@@ -5,6 +5,7 @@ import { aclCommand } from './acl';
 import { certificatesCommand, runCertificates } from './certificates';
 import { cloneCommand, runClone } from './clone';
 import { clusterCommand } from './cluster';
+import { connectorCommand } from './connector';
 import { consumeCommand, runConsume } from './consume';
 import { explainCommand, runExplain } from './explain';
 import { groupCommand } from './group';
@@ -38,6 +39,7 @@ const commands: Readonly<Record<string, Command>> = {
   quota: { declare: quotaCommand, run: null },
   transaction: { declare: transactionCommand, run: null },
   schema: { declare: schemaCommand, run: null },
+  connector: { declare: connectorCommand, run: null },
   perf: { declare: perfCommand, run: null },
   produce: { declare: produceCommand, run: runProduce },
   consume: { declare: consumeCommand, run: runConsume },

@@ -15,6 +15,7 @@ export const clientCommands: readonly (readonly [name: string, describe: string]
   ['quota', 'List, set and remove client quotas'],
   ['transaction', 'List, describe and abort transactions'],
   ['schema', 'List, get, add, check, compare and delete schemas'],
+  ['connector', 'List, create, pause, restart and delete connectors, and snapshot again'],
   ['produce <topic>', 'Write lines from standard input to a topic'],
   ['consume <topic...>', 'Print records from topics'],
   ['perf', 'Measure produce and consume throughput and latency'],

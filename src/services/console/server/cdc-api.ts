@@ -29,6 +29,8 @@ export interface CdcCalls {
     Change
   >;
   'connector/delete': Call<{ connector: string; worker: string }, Change>;
+  /** Stops a source connector, deletes its offsets, and resumes it. */
+  'connector/snapshot': Call<{ connector: string; worker: string }, Change>;
 }
 
 export interface CdcStreams {
@@ -79,7 +81,7 @@ export interface ConnectorDetail extends ConnectorOutline, RunState {
   deadLetterTopic: string | null;
   /** Of pausing, resuming and restarting. */
   denial: Denial;
-  /** Of editing and deleting. */
+  /** Of editing, deleting and a new snapshot. */
   editDenial: Denial;
 }
 

@@ -1,5 +1,6 @@
 /** Which of Connect's topics a user may read, and whether the user may change the settings of connectors. */
 import { isConfigTopic, READ_MEMORY_BYTES } from '../../../client/cdc/connect-topics';
+import { servesCluster } from '../../../client/cdc/connector-control';
 import { type ConnectOptions, STATE_BYTES } from '../../../client/cdc/connectors';
 import { uuidText } from '../../../client/cluster';
 import type { TopicImage } from '../../../metadata/types';
@@ -9,7 +10,7 @@ import { CONSOLE_CLIENT_ID } from '../../../telemetry/reports';
 import { clientFor } from '../../admin/client';
 import { isCompacted } from '../../admin/metrics/connect-watch';
 import type { Denial } from './common-api';
-import { callConnect, URL_KEY, urlDenial } from './connect-rest';
+import { connectOf, URL_KEY, urlDenial } from './connect-rest';
 import { type Context, demandOnCluster, seesCluster, seesTopic } from './context';
 import { clusterDenial, denialOf } from './denials';
 import { ConsoleError } from './errors';
@@ -119,8 +120,7 @@ async function demandAccessAmong(topics: readonly TopicImage[], context: Context
 
 /** Permissions on this cluster's topics say nothing about the Connect of another one. */
 async function demandOwnWorker(examined: readonly TopicImage[], context: Context): Promise<void> {
-  const worker = await callConnect<{ kafka_cluster_id: string }>(context, 'GET', '/');
-  if (worker?.kafka_cluster_id !== context.broker.clusterId)
+  if (!(await servesCluster(connectOf(context), context.broker.clusterId)))
     throw new ConsoleError('conflict', `${URL_KEY} names no Connect worker of this Kafka cluster`);
   // The worker may have started, and created its config topic, since the others were examined.
   const known = new Set(examined.map(({ id }) => id));

@@ -1,4 +1,5 @@
 /** The errors of the console's API. */
+import { ConnectError } from '../../../client/cdc/connect-api';
 import { BrokerConnectionError, ResponseError } from '../../../client/errors';
 import { RejectedRequestError } from '../../../http/errors';
 import { CopyError } from '../../../migration/common/errors';
@@ -36,7 +37,7 @@ export const invalid = (message: string): ConsoleError => new ConsoleError('inva
 
 /** null for an unexpected error. */
 export function codeOf(error: unknown): Code | null {
-  if (error instanceof ConsoleError) return error.code;
+  if (error instanceof ConsoleError || error instanceof ConnectError) return error.code;
   if (error instanceof BrokerConnectionError) return 'unavailable';
   if (error instanceof ResponseError) {
     if (error.code.endsWith('AUTHORIZATION_FAILED')) return 'forbidden';

@@ -11,6 +11,7 @@ import {
   createConnector,
   deleteConnector,
   listPlugins,
+  snapshotConnector,
 } from './connector-changes';
 import { describeConnector, listConnectors } from './connectors';
 import { type Context, connectionOptions } from './context';
@@ -92,6 +93,7 @@ export const calls: {
   'connector/create': createConnector,
   'connector/alter': alterConnector,
   'connector/delete': deleteConnector,
+  'connector/snapshot': snapshotConnector,
   acls: listAcls,
   access: explainAccess,
   'acl/add': addAcls,

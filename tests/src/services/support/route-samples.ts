@@ -107,7 +107,7 @@ const consoleSamples = [
     status: 409,
   }),
   rows(
-    `${CONSOLE}connector/{create,alter,delete}`,
+    `${CONSOLE}connector/{create,alter,delete,snapshot}`,
     `READ TOPIC ${CONFIG_TOPIC}, WRITE TOPIC ${CONFIG_TOPIC}`,
     {
       ...change({ connector: 'shop', worker: 'w', original: {}, config: '{}' }),

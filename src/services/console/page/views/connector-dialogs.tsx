@@ -1,4 +1,5 @@
-/** Dialogs that create, edit and delete connectors. */
+/** Dialogs that create, edit and delete connectors, and that ask for a new snapshot. */
+import { SNAPSHOT_CAUTION } from '../../../../text/cautions';
 import type { ConnectorDetail } from '../../server/cdc-api';
 import { call } from '../core/api';
 import { go, link } from '../core/router';
@@ -86,6 +87,19 @@ export function DeleteDialog({ detail: { name, worker } }: { detail: ConnectorDe
     <Confirm title={`Delete ${name}`} action="Delete" name={name} run={run}>
       Connect stops the connector and deletes its settings. Its topics and offsets remain, and so does
       anything that it has created in a database, such as a replication slot.
+    </Confirm>
+  );
+}
+
+export function SnapshotDialog({ detail: { name, worker, tables } }: { detail: ConnectorDetail }) {
+  const run = async (): Promise<void> => {
+    const change = await call('connector/snapshot', { connector: name, worker });
+    reportChange(`${name} will take a new snapshot`, change);
+  };
+  return (
+    <Confirm title={`Snapshot ${name} again`} action="Snapshot again" name={name} run={run}>
+      {SNAPSHOT_CAUTION}
+      {tables.length > 0 && ` It writes to ${tables.map(({ topic }) => topic).join(', ')}.`}
     </Confirm>
   );
 }

@@ -9,7 +9,7 @@ import { openDialog, reportChange, reportFailure } from '../ui/dialog';
 import { Ago, Card, Facts, GroupLink, Header, Scroller, TopicLink } from '../ui/layout';
 import { Await, Notice, Problems } from '../ui/states';
 import { type Column, Table } from '../ui/table';
-import { DeleteDialog, EditDialog } from './connector-dialogs';
+import { DeleteDialog, EditDialog, SnapshotDialog } from './connector-dialogs';
 import { RunBadge } from './connectors';
 
 const TABLE_COLUMNS: readonly Column<TableSummary>[] = [
@@ -197,6 +197,11 @@ function Controls({ detail }: { detail: ConnectorDetail }) {
       <ChangeButton denial={editDenial} onClick={() => openDialog(<EditDialog detail={detail} />)}>
         Edit
       </ChangeButton>
+      {detail.kind === 'source' && (
+        <ChangeButton denial={editDenial} onClick={() => openDialog(<SnapshotDialog detail={detail} />)}>
+          Snapshot again
+        </ChangeButton>
+      )}
       <ChangeButton
         kind="danger"
         denial={editDenial}

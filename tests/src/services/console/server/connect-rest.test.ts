@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { shownMessage } from '../../../../../src/client/cdc/connect-api';
 import { demandConfigAccess } from '../../../../../src/services/console/server/connect-access';
-import { callConnect, shownMessage, URL_KEY } from '../../../../../src/services/console/server/connect-rest';
+import { callConnect, URL_KEY } from '../../../../../src/services/console/server/connect-rest';
 import { controlConnector } from '../../../../../src/services/console/server/connector-changes';
 import type { Context } from '../../../../../src/services/console/server/context';
 import { Input } from '../../../../../src/services/console/server/input';

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { withoutNulls } from '../../../../../src/client/cdc/connector-settings';
 import { publicConfig } from '../../../../../src/client/cdc/secrets';
 import { Broker } from '../../../../../src/embedded';
-import { withoutNulls } from '../../../../../src/services/console/server/connector-settings';
 import { portsOf, RouteClient, securedWith } from '../../support/route-client';
 import { CONSOLE } from '../../support/route-samples';
 
@@ -183,6 +183,22 @@ test.each([
   expect((await send(action, STORED, 'guest')).error.code).toBe('forbidden');
   await send(action, STORED);
   expect(JSON.stringify(await client.asRoot(`${CONSOLE}events`, {}))).toContain(`${verb} connector c`);
+});
+
+test('a new snapshot needs the permissions, and is logged as an event', async () => {
+  responses['GET /connectors/c/status'] = {
+    type: 'source',
+    connector: { worker_id: 'w', state: 'STOPPED' },
+    tasks: [],
+  };
+  expect([(await send('snapshot', '', 'guest')).error.code, writes]).toEqual(['forbidden', []]);
+  expect((await send('snapshot', '')).command).toMatch(/^pyralog connector snapshot c --yes --connect http/);
+  expect(writes.filter(Boolean)).toEqual([
+    'PUT /connectors/c/stop',
+    'DELETE /connectors/c/offsets',
+    'PUT /connectors/c/resume',
+  ]);
+  expect(JSON.stringify(await client.asRoot(`${CONSOLE}events`, {}))).toContain('offsets of connector c');
 });
 
 test('an edit is refused if Connect returns null for the settings', async () => {

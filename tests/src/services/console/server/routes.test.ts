@@ -18,6 +18,7 @@ test('a read-only console rejects exactly the routes that change something', () 
     'connector/create',
     'connector/alter',
     'connector/delete',
+    'connector/snapshot',
     'acl/add',
     'acl/remove',
     'user/set',

@@ -1,10 +1,11 @@
-/** Turns the text of the connector editor into the settings that Connect gets. */
-import type { Settings } from '../../../client/cdc/connect-state';
-import { textOf } from '../../../client/cdc/json-fields';
-import { HIDDEN, publicConfig } from '../../../client/cdc/secrets';
-import { InputError } from '../../../text/encoding';
-import { type JsonNode, JsonParser, jsonBytesOf, membersOf } from '../../../text/json-syntax';
-import { invalid } from './errors';
+/** Turns the text of a file or of the connector editor into the settings that Connect gets. */
+
+import { InputError } from '../../text/encoding';
+import { type JsonNode, JsonParser, jsonBytesOf, membersOf } from '../../text/json-syntax';
+import { invalid } from './connect-api';
+import type { Settings } from './connect-state';
+import { textOf } from './json-fields';
+import { HIDDEN, publicConfig } from './secrets';
 
 /** Connect allows null as a value. */
 export type StoredSettings = Readonly<Record<string, string | null>>;
@@ -46,7 +47,7 @@ export function parseSettings(text: string): StoredSettings {
   return Object.fromEntries(settings);
 }
 
-/** A value that is still as the console showed it becomes the stored one. Any other masked value is an error. */
+/** A value that is still as it was shown becomes the stored one. Any other masked value is an error. */
 export function withStoredSecrets(edited: StoredSettings, stored: StoredSettings): StoredSettings {
   const masked = new Map(Object.entries(publicConfig(withoutNulls(stored))));
   const entries = Object.entries(edited).map(([key, value]) => {
