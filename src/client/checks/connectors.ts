@@ -1,6 +1,6 @@
 /** The connectors of Kafka Connect whose data does not flow. */
 import { remedyWith } from '../../telemetry/problem';
-import { optionWith } from '../../text/command-line';
+import { type Command, optionWith, suggestedCommand } from '../../text/command-line';
 import type { Connector } from '../cdc/connect-state';
 import { readConnect } from '../cdc/connectors';
 import type { Check, Finding } from './check';
@@ -8,16 +8,21 @@ import { checkConnectorTopics } from './connector-topics';
 
 const ended = (text: string): string => text.replace(/(?<![.?!])$/, '.');
 
+const quoted = (command: Command): string =>
+  `\`${suggestedCommand(...command) ?? `pyralog ${command[0]} --help`}\``;
+
 function* findingsOf({ failure, name, state, warning }: Connector): Generator<Finding> {
   const subject = { type: 'connector', name } as const;
-  const details = (lead: string) => remedyWith(lead, ['explain', [], optionWith('--connector', name)]);
+  const explain: Command = ['explain', [], optionWith('--connector', name)];
+  const restart: Command = ['connector restart', [name]];
   if (failure !== null)
     yield {
       code: 'connector-stopped',
       severity: 'error',
       subject,
       cause: ended(`The connector has stopped: ${failure}`),
-      ...details('Remove the cause, and restart the connector or its worker. For the details, run:'),
+      remedy: `Remove the cause, which ${quoted(explain)} shows in detail. Then start the worker if it is down, or run ${quoted(restart)}.`,
+      commands: [explain, restart],
     };
   else if (state === 'PAUSED' || state === 'STOPPED')
     yield {
@@ -25,7 +30,7 @@ function* findingsOf({ failure, name, state, warning }: Connector): Generator<Fi
       severity: 'warning',
       subject,
       cause: `A user has ${state.toLowerCase()} the connector, so it copies no data.`,
-      remedy: 'Resume it, or delete it if it is no longer needed.',
+      ...remedyWith('Delete it if it is no longer needed. To resume it, run:', ['connector resume', [name]]),
     };
   if (warning !== null)
     yield {
@@ -33,7 +38,7 @@ function* findingsOf({ failure, name, state, warning }: Connector): Generator<Fi
       severity: 'warning',
       subject,
       cause: ended(`The data of the connector may not arrive: ${warning}`),
-      ...details("Look for the cause in the worker's log. For the details, run:"),
+      ...remedyWith("Look for the cause in the worker's log. For the details, run:", explain),
     };
 }
 

@@ -1,7 +1,10 @@
 // Makes mistakes, pastes the commands that `explain` prints into a shell, and checks what they have changed.
 
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { type Consumer, Kafka, logLevel, Partitioners } from 'kafkajs';
 import { ProduceRequest, ProduceResponse } from '../../../../protocol';
@@ -30,6 +33,7 @@ const open: { disconnect(): Promise<void> }[] = [];
 
 beforeAll(async () => {
   broker = await Broker.start({
+    registry: true,
     config: {
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'allow.everyone.if.no.acl.found': 'true',
@@ -197,6 +201,34 @@ test('the topic of a connector gets its settings, and a failed connector is expl
   for (const command of await commandsFor('connector-topic-differs')) await paste(command);
   expect((await cluster.describe([topic])).topics[0]!.partitions).toHaveLength(3);
   expect(await paste(`pyralog explain -b ${broker.bootstrapServers}`)).not.toContain('asks for');
+
+  const { clusterId } = await cluster.describe([]);
+  const changes: string[] = [];
+  const connect = createServer(({ method, url }, response) => {
+    if (method !== 'GET') changes.push(decodeURIComponent(url!));
+    response.end(JSON.stringify({ kafka_cluster_id: clusterId }));
+  });
+  await once(connect.listen(0, '127.0.0.1'), 'listening');
+  open.push({ disconnect: async () => void connect.close() });
+  const variable = `PYRALOG_CONNECT_URL=127.0.0.1:${(connect.address() as AddressInfo).port}`;
+  await paste(`${variable} ${(await commandsFor('connector-stopped'))[1]}`);
+  await put('status', `status-connector-${name}`, { state: 'PAUSED', worker_id: 'w' });
+  await paste(`${variable} ${(await commandsFor('connector-paused'))[0]}`);
+  expect(changes).toEqual([`/connectors/${name}/restart?includeTasks=true`, `/connectors/${name}/resume`]);
+});
+
+test('the level of a subject that has rejected a schema is shown and relaxed', async () => {
+  const register = (type: string) =>
+    fetch(`${broker.registryUrl}/subjects/it's-value/versions`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ schema: JSON.stringify(type) }),
+    }).then(({ status }) => status);
+  expect([await register('string'), await register('int')]).toEqual([200, 409]);
+  const command = `${await commandWhenNoticed('schema-rejected')} -r ${broker.registryUrl}`;
+  expect(await paste(command)).toBe("it's-value: BACKWARD\n");
+  await paste(`${command} --set NONE`);
+  expect(await register('int')).toBe(200);
 });
 
 test('the commands that name no subject run as they are', async () => {
