@@ -4,7 +4,7 @@ import { type RegistryClient, RegistryError } from '../../client/registry/regist
 import { printable } from '../../text/printable';
 import { ArgumentError, jsonText, tell, write } from './output';
 
-const LEVELS = [
+const LEVELS: readonly string[] = [
   'BACKWARD',
   'BACKWARD_TRANSITIVE',
   'FORWARD',

@@ -1,7 +1,7 @@
 /** Logs the schemas that the registry rejects. A serializer fails on such an error, and its pipeline stops. */
 import { type EventLogger, logEvent } from '../../telemetry/events';
+import { remedyWith } from '../../telemetry/problem';
 import type { ProblemLog } from '../../telemetry/problem-log';
-import { suggestedCommand } from '../../text/command-line';
 import type { OnRejected } from '../registry/schemas';
 import { topicOfSubject } from './subject-access';
 
@@ -51,7 +51,10 @@ export const logRejections =
       // Copied, because a slice would keep the whole message in memory.
       cause: `${cause}: ${Buffer.from(reason.replace(/(?<!\.)$/, '.'))}`,
       // Not among `commands`, which get the options that reach a broker.
-      remedy: `Correct the schema. Relax the compatibility level of the subject, with --set, only if all its consumers can read both versions. To see the level, run this, with -r for a registry that is not at localhost:8081: ${suggestedCommand('schema compatibility', [subject]) ?? 'pyralog schema compatibility --help'}`,
+      remedy: remedyWith(
+        'Correct the schema. Relax the compatibility level of the subject, with --set, only if all its consumers can read both versions. To see the level, run this, with -r for a registry that is not at localhost:8081:',
+        ['schema compatibility', [subject]],
+      ).remedy,
       audience: 'readers',
       isLogged: true,
     });

@@ -19,6 +19,7 @@ const examples: Readonly<Record<string, string>> = {
   quota: 'cli.md#users-acls-and-quotas',
   transaction: 'cli.md#transactions',
   schema: 'cli.md#schemas',
+  connector: 'cli.md#connectors',
   produce: 'cli.md#records',
   consume: 'cli.md#records',
   perf: 'cli.md#load-tests',
