@@ -8,9 +8,6 @@ import { checkConnectorTopics } from './connector-topics';
 
 const ended = (text: string): string => text.replace(/(?<![.?!])$/, '.');
 
-const quoted = (command: Command): string =>
-  `\`${suggestedCommand(...command) ?? `pyralog ${command[0]} --help`}\``;
-
 function* findingsOf({ failure, name, state, warning }: Connector): Generator<Finding> {
   const subject = { type: 'connector', name } as const;
   const explain: Command = ['explain', [], optionWith('--connector', name)];
@@ -21,7 +18,10 @@ function* findingsOf({ failure, name, state, warning }: Connector): Generator<Fi
       severity: 'error',
       subject,
       cause: ended(`The connector has stopped: ${failure}`),
-      remedy: `Remove the cause, which ${quoted(explain)} shows in detail. Then start the worker if it is down, or run ${quoted(restart)}.`,
+      ...remedyWith(
+        `Remove the cause, which \`${suggestedCommand(...explain) ?? 'pyralog explain --help'}\` shows in detail. Then start the worker if it is down, or else run:`,
+        restart,
+      ),
       commands: [explain, restart],
     };
   else if (state === 'PAUSED' || state === 'STOPPED')

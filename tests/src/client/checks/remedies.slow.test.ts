@@ -197,7 +197,10 @@ test('the topic of a connector gets its settings, and a failed connector is expl
   };
   await put('configs', `connector-${name}`, { properties });
   await put('status', `status-connector-${name}`, { state: 'FAILED', trace: 'No slot', worker_id: 'w' });
-  expect(await paste((await commandsFor('connector-stopped'))[0]!)).toContain('it has failed: No slot');
+  const [, details] = /which `(.*)` shows in detail/.exec(
+    await paste(`pyralog explain -b ${broker.bootstrapServers}`),
+  )!;
+  expect(await paste(details!)).toContain('it has failed: No slot');
   for (const command of await commandsFor('connector-topic-differs')) await paste(command);
   expect((await cluster.describe([topic])).topics[0]!.partitions).toHaveLength(3);
   expect(await paste(`pyralog explain -b ${broker.bootstrapServers}`)).not.toContain('asks for');
@@ -211,7 +214,7 @@ test('the topic of a connector gets its settings, and a failed connector is expl
   await once(connect.listen(0, '127.0.0.1'), 'listening');
   open.push({ disconnect: async () => void connect.close() });
   const variable = `PYRALOG_CONNECT_URL=127.0.0.1:${(connect.address() as AddressInfo).port}`;
-  await paste(`${variable} ${(await commandsFor('connector-stopped'))[1]}`);
+  await paste(`${variable} ${(await commandsFor('connector-stopped'))[0]}`);
   await put('status', `status-connector-${name}`, { state: 'PAUSED', worker_id: 'w' });
   await paste(`${variable} ${(await commandsFor('connector-paused'))[0]}`);
   expect(changes).toEqual([`/connectors/${name}/restart?includeTasks=true`, `/connectors/${name}/resume`]);
