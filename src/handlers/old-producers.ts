@@ -1,13 +1,15 @@
 /**
  * Clients that may be KafkaJS, which can lose records whenever one of the Produce requests of a `send()` fails. In a
- * cluster, planned work therefore fails none of their requests. See docs/internals/decisions/0039-old-producers.md.
+ * cluster, planned work therefore fails none of their requests, and a crash fails all those of a call if it can.
+ * See docs/internals/decisions/0039-old-producers.md.
  */
 import { ErrorCode, type InputOf, type ProduceRequest, type ProduceResponse } from '../../protocol';
-import { HEADER_SIZE_BYTES, producerEpochOf } from '../../protocol/batch';
+import { HEADER_SIZE_BYTES, leaderEpochOf, producerEpochOf } from '../../protocol/batch';
 import { json, peerCall, peerNotice } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
 import type { Timer } from '../host/host';
+import type { TopicImage } from '../metadata/types';
 import type { Caller } from '../security/principal';
 import { asIs, delayed } from './delayed';
 import { Forwarder, type PartitionName } from './forwarder';
@@ -22,7 +24,8 @@ import type {
 } from './handler';
 import { SETTLED_MS, sequencedBatch } from './rejected-batches';
 import type { OpenTunnel, RequestTunnel } from './request-tunnel';
-import { currentStateOf } from './topics';
+import { RollCall } from './roll-call';
+import { currentStateOf, findTopic } from './topics';
 import { handledLater, withPromise } from './with-promise';
 
 type Response = InputOf<typeof ProduceResponse>;
@@ -63,6 +66,9 @@ export class ClusterOldProducers implements OldProducers {
   /** By the node id of the stopping broker. */
   readonly #holds = new Map<number, Timer>();
   readonly #heldResponses: (() => void)[] = [];
+  readonly #rollCall: RollCall;
+  /** The brokers that have a replica of the topic. */
+  readonly #holders = new WeakMap<TopicImage, ReadonlySet<number>>();
   #isClosed = false;
 
   constructor(
@@ -73,6 +79,7 @@ export class ClusterOldProducers implements OldProducers {
     this.#services = services;
     this.#peers = peers;
     this.#tunnelTo = tunnelTo;
+    this.#rollCall = new RollCall(peers, () => services().host.monotonic);
     holdNotice.handle(peers, (holdMs, { nodeId }) => this.#hold(nodeId, holdMs));
     isWritingCall.handle(peers, (clientId, respond) => respond(this.#isWriting(clientId)));
   }
@@ -95,7 +102,7 @@ export class ClusterOldProducers implements OldProducers {
       producer.mustLeave = false;
       return this.#fail(request, context, produce);
     }
-    const handled = produce.handle(request, context);
+    const handled = this.#failAfterCrash(request, context, produce);
     if (this.#holds.size === 0 || context.broker.fitness.reason === 'stopping') return handled;
     const released = delayed<void>((respond) => this.#heldResponses.push(respond(() => {})));
     return withResponse(handled, (response) => released.then(() => response));
@@ -171,6 +178,41 @@ export class ClusterOldProducers implements OldProducers {
     return handledLater(this.#isWritingElsewhere(context.header.clientId).then(fail));
   }
 
+  /**
+   * A crash may have failed another request of the client's `send()`. The error keeps the retry from skipping this broker, which
+   * may lead those partitions by then. The records are stored first, because without keys they may be retried elsewhere.
+   */
+  #failAfterCrash(
+    request: ProduceRequest,
+    context: RequestContext,
+    produce: ProduceHandler,
+  ): Handled<Response> {
+    const nodeIds = hasLeaderEpochZero(request) ? this.#possibleSiblings(request, context) : [];
+    if (nodeIds.length === 0) return produce.handle(request, context);
+    const crashes = Promise.all(nodeIds.map((nodeId) => this.#rollCall.hasCrashed(nodeId)));
+    return withResponse(produce.handle(request, context), async (response) =>
+      (await crashes).includes(true)
+        ? produce.errorResponse(request, ErrorCode.NOT_LEADER_OR_FOLLOWER, context)
+        : response,
+    );
+  }
+
+  /** The running brokers to which the same `send()` may have gone. The client's leaders can be old, so every replica counts. */
+  #possibleSiblings({ topicData }: ProduceRequest, context: RequestContext): number[] {
+    const { fitness, nodeId } = context.broker;
+    const nodeIds = new Set<number>();
+    for (const reference of topicData) {
+      const topic = findTopic(context, reference);
+      if (topic === undefined || topic.partitions.length === 1) continue;
+      if (!this.#holders.has(topic))
+        this.#holders.set(topic, new Set(topic.partitions.flatMap(({ replicas }) => replicas)));
+      for (const id of this.#holders.get(topic)!) nodeIds.add(id);
+    }
+    return [...nodeIds].filter(
+      (id) => id !== nodeId && this.#peers.peer(id)?.isHeard === true && fitness.reasonOf(id) !== 'stopping',
+    );
+  }
+
   /** True unless every other broker denies it. */
   async #isWritingElsewhere(clientId: string | null): Promise<boolean> {
     const send = isWritingCall.prepare(this.#peers, clientId, CALL_TIMEOUT_MS);
@@ -214,6 +256,10 @@ function hasProducerEpoch({ topicData }: ProduceRequest): boolean {
   const records = topicData[0]?.partitionData[0]?.records;
   return records != null && records.length >= HEADER_SIZE_BYTES && producerEpochOf(records, 0) >= 0;
 }
+
+/** As KafkaJS writes it. Java's producer gives -1. Only for a request that `hasProducerEpoch`. */
+const hasLeaderEpochZero = ({ topicData }: ProduceRequest): boolean =>
+  leaderEpochOf(topicData[0]!.partitionData[0]!.records!, 0) === 0;
 
 function idempotentCountOf({ acks, topicData }: ProduceRequest): number {
   let count = 0;

@@ -1,5 +1,6 @@
 /** A connection to a `MovingCluster` that writes with the last version of Produce that KafkaJS knows. */
 import { errorName, ProduceRequest, ProduceResponse } from '../../protocol';
+import { setLeaderEpoch } from '../../protocol/batch';
 import { type TestBatch, textBatch } from './fixtures';
 import { decodeReply, MemoryClient } from './memory-client';
 import type { MovingCluster } from './moving-cluster';
@@ -7,6 +8,8 @@ import type { MovingCluster } from './moving-cluster';
 interface Writing extends TestBatch {
   readonly index?: number;
   readonly acks?: number;
+  /** KafkaJS gives 0. */
+  readonly leaderEpoch?: number;
   readonly transactionalId?: string;
 }
 
@@ -35,8 +38,12 @@ export class OldProducer {
   }
 
   /** Does not wait for the response. */
-  send(text: string, { acks = -1, index = 0, transactionalId, ...batch }: Writing = {}): void {
+  send(
+    text: string,
+    { acks = -1, index = 0, leaderEpoch = 0, transactionalId, ...batch }: Writing = {},
+  ): void {
     const records = textBatch(text, { producer: KAFKAJS_WITHOUT_IDEMPOTENCE, ...batch });
+    setLeaderEpoch(records, 0, leaderEpoch);
     const topicData = [{ name: 't', partitionData: [{ index, records }] }];
     if (acks !== 0) this.#awaited.push(this.client.sent);
     const body = { transactionalId: transactionalId ?? null, acks, timeoutMs: 30_000, topicData };

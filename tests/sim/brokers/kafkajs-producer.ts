@@ -163,6 +163,7 @@ export class KafkaJsProducer extends SimulatedClient {
       })),
       producerId: this.#producerId,
       producerEpoch: 0,
+      leaderEpoch: 0,
       baseSequence: isIdempotent ? (this.#sequences.get(index) ?? 0) : 0,
     });
   }
