@@ -11,7 +11,7 @@ const CHECK_MS = 5;
 /** Even a busy client has sent its next request by then, unless it waits for another broker. */
 const QUIET_MS = 150;
 /** A client that is not quiet after this time does not await its sends, or writes only to this broker. */
-const PATIENCE_MS = 300;
+const LONG_QUIET_UNTIL_MS = 300;
 /** From then on a short gap is enough, if a request that crosses the end of the stream risks only a duplicate. */
 const GAP_MS = 10;
 const HOLD_MS = 500;
@@ -41,7 +41,8 @@ class Dismissal {
     if (this.isEnded || isClosed || unsentSizeBytes > 0) return;
     const { expectsResponses, mayQueue, throttledUntilMs } = info.oldProducer!;
     if (throttledUntilMs > 0 && nowMs < throttledUntilMs + QUIET_MS) return;
-    if (expectsResponses && this.#quietMs < (mayQueue || elapsedMs < PATIENCE_MS ? QUIET_MS : GAP_MS)) return;
+    if (expectsResponses && this.#quietMs < (mayQueue || elapsedMs < LONG_QUIET_UNTIL_MS ? QUIET_MS : GAP_MS))
+      return;
     this.isEnded = true;
     this.#quietMs = 0;
     this.connection.endWriting();
