@@ -90,10 +90,12 @@ test('while the provider is down, a token that needs new keys is undecided', asy
 
 test('the tokens that wait have a limit', async () => {
   const { begin, ended, provider } = started(1);
-  const padding = 'x'.repeat(WAITING_BYTES_MAX / 2);
-  const logins = [begin(provider.key, padding), begin(provider.key, padding)];
-  await waitUntil('the limit', () => logins[1]!.kind !== null, { intervalMs: 1 });
-  expect(await ended(logins)).toEqual(['done', 'undecided']);
+  // A listener accepts no token that is much larger.
+  const padding = 'x'.repeat(WAITING_BYTES_MAX / 32);
+  // Base64 adds a third, so 24 tokens exceed the limit.
+  const logins = Array.from({ length: 24 }, () => begin(provider.key, padding));
+  await waitUntil('the limit', () => logins.some(({ kind }) => kind !== null), { intervalMs: 1 });
+  expect((await ended(logins)).sort()).toEqual([...Array(23).fill('done'), 'undecided']);
 });
 
 test.each(['refresh.ms=0', 'refresh.ms=-1', 'retry.backoff.ms=-1', 'retry.backoff.max.ms=-1'])(
