@@ -63,7 +63,8 @@ function withHelm(version: string, atomic: string): Scenario {
         assert.match(await release.step('secure'), /User:checkout/);
         await assertServes(release, 'SASL_SSL');
       });
-      await check('a rollback needs no other command', async () => {
+      await check('a rollback succeeds once the ACLs are removed', async () => {
+        await release.step('remove-acls');
         await release.step('roll-back');
         await assertServes(release, 'PLAINTEXT');
       });

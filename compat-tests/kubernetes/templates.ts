@@ -66,10 +66,10 @@ async function asksForAuthorizer(): Promise<void> {
   await assert.rejects(render(ownUsers(true)), /sasl.authorizer=true has no effect/);
   for (const values of [ownUsers(false), ownUsers(true, { 'authorizer.class.name': 'a' }), secured()])
     assert.doesNotMatch(await render(values), warning);
-  assert.match(await render(secured()), /authorizer.class.name=/);
-  // A broker refuses super users without an authorizer.
+  assert.match(await render(secured()), /authorizer.class.name=org/);
+  // A broker refuses super users and stored ACLs unless it has an authorizer, or is told to have none.
   const withoutAcls = { ...secured(), sasl: { ...secured().sasl, authorizer: false, users: undefined } };
-  assert.doesNotMatch(await render(withoutAcls), /super.users=/);
+  assert.match(await render(withoutAcls), /authorizer.class.name=none/);
 }
 
 async function rejectsLostSettings(): Promise<void> {

@@ -65,9 +65,7 @@ sasl.enabled.mechanisms: {{ quote $mechanisms }}
 {{- if hasPrefix "SASL" .Values.derived.protocols.client }}
 listener.name.client.sasl.enabled.mechanisms: {{ append (nospace $mechanisms | splitList ",") "PLAIN" | uniq | join "," | quote }}
 {{- end }}
-{{- if .Values.sasl.authorizer }}
-authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
-{{- end }}
+authorizer.class.name: {{ ternary "org.apache.kafka.metadata.authorizer.StandardAuthorizer" "none" .Values.sasl.authorizer }}
 {{- end }}
 {{- if and .Values.external.enabled (not (has "http.security.listener" (keys .Values.config .Values.secretConfig))) }}
 {{- /* The HTTP ports serve clients inside the cluster, and would otherwise follow the external listener. */}}
@@ -100,7 +98,7 @@ http.security.listener: CLIENT
 {{- if .Values.secretConfig }}{{ $providers = append $providers "env" }}{{ end -}}
 {{- if or .Values.tls.secretName .Values.sasl.existingSecret }}{{ $providers = append $providers "mounted" }}{{ end -}}
 {{- with compact $providers }}{{ $_ := set $settings "config.providers" (uniq . | join ",") }}{{ end -}}
-{{- if and .Values.sasl.existingSecret (hasKey $settings "authorizer.class.name") -}}
+{{- if .Values.sasl.existingSecret -}}
   {{- $_ := set $settings "super.users" (list "User:admin" "User:broker" (get $settings "super.users") | compact | join ";") -}}
 {{- end -}}
 {{- range $key, $value := $settings }}
