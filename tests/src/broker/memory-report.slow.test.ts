@@ -26,7 +26,9 @@ test('health, the console and the metrics show a table that is nearly full', asy
 
     const { brokers, problems } = await new ConsoleClient(broker.adminPort!).call('overview', {});
     expect(brokers[0]!.memory!.tables[0]).toEqual(memory.tables[0]);
-    expect(problems).toContainEqual({ level: 'warn', message: expect.stringContaining(warning) });
+    expect(problems).toContainEqual(
+      expect.objectContaining({ level: 'warn', message: expect.stringContaining(warning) }),
+    );
 
     const metrics = await (await fetch(`http://127.0.0.1:${broker.adminPort}/metrics`)).text();
     expect(metrics).toContain(
