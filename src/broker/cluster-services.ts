@@ -243,10 +243,8 @@ export class ClusterServices {
     if (broker === undefined) return true;
     if (isFault(fitness.reasonOf(nodeId))) return this.#withdrawnIds.includes(nodeId);
     if (broker.isFenced) return true;
-    if (!this.#sessions.isGone(nodeId) || fitness.isReachedByPeer(nodeId)) return false;
     // A broker without a controller may be the one that is cut off: its clients must still find the others.
-    // A dead broker may have been the controller, so then it is enough to reach another broker.
-    return metadata().controllerId >= 0 || (this.#sessions.isDead(nodeId) && fitness.fitBrokerId >= 0);
+    return this.#sessions.isGone(nodeId) && !fitness.isReachedByPeer(nodeId) && metadata().controllerId >= 0;
   }
 
   #onFitnessChecked(): void {

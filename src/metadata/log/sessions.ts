@@ -41,15 +41,7 @@ export class BrokerSessions {
 
   /** Clients should no longer be sent to that broker, though its session may not have ended. */
   isGone(nodeId: number): boolean {
-    return this.awayMs(nodeId) >= GONE_AFTER_MS || this.isDead(nodeId);
-  }
-
-  /**
-   * Its port refuses connections, so it is not merely slow. The Metadata response that ends a failover must already leave
-   * it out: only then does librdkafka forget its back-off for that broker, which would outlast the broker's return.
-   */
-  isDead(nodeId: number): boolean {
-    return this.#options.peers.peer(nodeId)?.refusesConnections === true;
+    return this.awayMs(nodeId) >= GONE_AFTER_MS;
   }
 
   onPeerUp({ nodeId }: PeerIdentity): void {

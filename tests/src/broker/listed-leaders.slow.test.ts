@@ -64,23 +64,6 @@ test('Metadata lists every broker that it names as a leader or in sync, also dur
     expect(named.filter((nodeId) => !listed.includes(nodeId))).toEqual([]);
   }));
 
-// librdkafka asks once, and keeps its back-off for a broker that the response lists.
-test.each([1, 2, 3])(
-  'the first Metadata response after broker %i is killed leaves it out',
-  async (deadId) => {
-    const listed = async (viaId: number): Promise<number[]> => {
-      const { brokers } = await cluster.request(viaId, MetadataRequest, MetadataResponse, 12, {
-        topics: null,
-      });
-      return brokers.map(({ nodeId }) => nodeId);
-    };
-    const livingIds = [1, 2, 3].filter((nodeId) => nodeId !== deadId);
-    for (const viaId of livingIds) await listed(viaId);
-    cluster.crash(deadId, 'process');
-    for (const viaId of livingIds) expect(await listed(viaId)).toEqual(livingIds);
-  },
-);
-
 test('a broker that all others refuse, and that has no controller, still lists them', async () => {
   const { metadata } = cluster.broker(1).services;
   for (const nodeId of [2, 3]) cluster.crash(nodeId, 'process');
