@@ -20,7 +20,7 @@ const VOTERS = 'controller.quorum.voters';
 const THIRD_VOTER = 'cluster.third.voter.enable';
 const FOUNDING_NODES = 'cluster.founding.nodes';
 const VOTERS_MAX = 3;
-/** If so many names resolve, a wildcard in the DNS matches any name. */
+/** If this many names resolve, a wildcard in the DNS matches any name. */
 const RUNNING_MAX = 9;
 
 /** Clusters whose host names end in the ids have always used 9093, which a rolling upgrade must not change. */

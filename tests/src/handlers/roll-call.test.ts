@@ -4,7 +4,7 @@ import { OldProducer } from '../../support/old-producer';
 
 const NOT_LEADER = 'NOT_LEADER_OR_FOLLOWER';
 
-/** The producer is connected to broker 1, which leads `t-0`. Broker 4 is no voter, and leads `t-1`. */
+/** The producer is connected to broker 1, which leads `t-0`. Broker 4 is not a voter, and leads `t-1`. */
 async function start(assignments = [[1], [4]], seed = 1) {
   const cluster = await MovingCluster.with(assignments, { nodeIds: [1, 2, 3, 4], seed });
   await cluster.eventually(() => cluster.leaders[0] === 1);
