@@ -1,12 +1,13 @@
-/** Writes records: batches per partition, one request in flight for each, retries without duplicates. */
+/** Writes records to one topic: places them in partitions, and retries without duplicates. */
 import { ErrorCode } from '../../../protocol';
-import { buildBatch, type CompressionCode, lastOffsetDeltaOf, type NewRecord } from '../../../protocol/batch';
-import { describeTopicConfig } from '../admin/topics';
+import type { CompressionCode, NewRecord } from '../../../protocol/batch';
 import { type Cluster, isOffline, type Topic } from '../cluster';
-import { check, ResponseError } from '../errors';
+import { ResponseError } from '../errors';
 import { keylessPartition } from './keyless';
+import { type BatchOutcome, isTooLarge, PartitionWriter, type SpacedRecord } from './partition-writer';
 import { partitionOf } from './partitioner';
-import { producerIdExchange, requestProducerId, sendBatch } from './send-batch';
+import { producerIdExchange, requestProducerId } from './send-batch';
+import { readTopicLimits, refusalOf, type TopicLimits } from './topic-limits';
 import type { TransactionSession } from './transaction-session';
 
 export interface ProducerOptions {
@@ -29,10 +30,8 @@ export interface ProducerOptions {
 }
 
 /** A record with its own partition; without one, `ProducerOptions` decides. */
-export interface ProducedRecord extends NewRecord {
+export interface ProducedRecord extends SpacedRecord {
   readonly partition?: number | null;
-  /** Offsets to leave unused before this record. Pyralog accepts that only from a broker, for seed data. */
-  readonly gap?: number;
 }
 
 export interface Written {
@@ -45,23 +44,13 @@ export interface Written {
 /** One record is larger than its topic allows. Records before it may be written. */
 export class RecordTooLargeError extends ResponseError {
   constructor(
-    topic: string,
     readonly record: ProducedRecord,
-    sizeBytes: number,
-    sizeBytesMax: number,
+    cause: ResponseError,
   ) {
-    const message = `the record makes a batch of ${sizeBytes} bytes, and max.message.bytes is ${sizeBytesMax}`;
-    super(ErrorCode.MESSAGE_TOO_LARGE, `Topic ${topic}`, message);
+    super(cause.errorCode, '', cause.words);
+    this.message = cause.message;
   }
 }
-
-const tooLargeCodes: ReadonlySet<number> = new Set<number>([
-  ErrorCode.MESSAGE_TOO_LARGE,
-  ErrorCode.RECORD_LIST_TOO_LARGE,
-]);
-
-/** Most topics accept about a megabyte, so the topic's limit is checked before a larger batch is sent. */
-const ASK_SIZE_BYTES = 1_000_000;
 
 export class Producer {
   readonly #cluster: Cluster;
@@ -69,10 +58,9 @@ export class Producer {
   #topic: Topic | null = null;
   #producerId = -1;
   #producerEpoch = -1;
-  readonly #sequences = new Map<number, number>();
+  readonly #writers = new Map<number, PartitionWriter>();
   #turn = 0;
-  /** `max.message.bytes` of the topic, once requested. */
-  #sizeBytesMax: Promise<number> | null = null;
+  #limits: Promise<TopicLimits> | null = null;
 
   constructor(cluster: Cluster, options: ProducerOptions) {
     this.#cluster = cluster;
@@ -82,6 +70,10 @@ export class Producer {
   /** Known after `start`. */
   get partitionCount(): number {
     return this.#topic!.partitions.length;
+  }
+
+  get timeoutMs(): number {
+    return this.#cluster.timeoutMs;
   }
 
   /** The partition for records without a key in this turn, from the last known metadata. */
@@ -109,24 +101,50 @@ export class Producer {
     } else if (identity !== undefined) {
       this.#producerId = identity.producerId;
       this.#producerEpoch = 0;
-      for (const [index, sequence] of identity.sequences) this.#sequences.set(index, sequence);
     }
     // Without idempotence, a retry after a lost response would write duplicates. It requires acks -1.
     else if (acks === -1 && isIdempotent) await this.#becomeIdempotent();
   }
 
+  /** The topic's settings are read once. */
+  limits(): Promise<TopicLimits> {
+    this.#limits ??= readTopicLimits(this.#cluster, this.#options.topic);
+    return this.#limits;
+  }
+
+  /** Returns a function that says why the topic would reject a record, or null. */
+  async recordCheck(): Promise<(record: NewRecord) => string | null> {
+    const limits = await this.limits();
+    return (record) => refusalOf(record, limits, this.#options.compression);
+  }
+
   /**
-   * Resolves when all records are written as `acks` demands. Keeps their order within a
-   * partition. Concurrent calls must not share a partition. @throws RecordTooLargeError, ResponseError, BrokerConnectionError
+   * Resolves when all records are written as `acks` demands. Keeps their order within a partition. After a failure, some
+   * of them may be written; `Upload` tells which. @throws RecordTooLargeError, ResponseError, BrokerConnectionError
    */
   async write(records: readonly ProducedRecord[]): Promise<readonly Written[]> {
-    const byPartition = new Map<number, ProducedRecord[]>();
+    const writeTo = async (partition: number, list: readonly ProducedRecord[]): Promise<Written[]> =>
+      (await this.send(partition, list)).map((outcome) => {
+        if (outcome.kind === 'written')
+          return { partition, baseOffset: outcome.baseOffset, count: outcome.count };
+        const { error, rejectedIndex } = outcome;
+        throw isTooLarge(error) && rejectedIndex !== null
+          ? new RecordTooLargeError(list[rejectedIndex]!, error)
+          : error;
+      });
+    const byPartition = await this.place(records);
+    return (await Promise.all([...byPartition].map(([partition, list]) => writeTo(partition, list)))).flat();
+  }
+
+  /** Groups records by partition. Those without a key go to one partition, and those of the next call to the next. */
+  async place<R extends ProducedRecord>(records: readonly R[]): Promise<ReadonlyMap<number, readonly R[]>> {
     const turn = this.#turn++;
     // Nothing is sent to an offline partition, so no response would show that it has returned.
     if (this.#options.partition === null && isOffline(this.#topic!.partitions[turn % this.partitionCount]!))
       await this.#cluster.retrying(() => this.#metadata(true));
     const count = this.partitionCount;
     const keyless = this.keylessPartition(turn);
+    const byPartition = new Map<number, R[]>();
     for (const record of records) {
       const partition =
         this.#options.partition ??
@@ -136,74 +154,33 @@ export class Producer {
       if (list === undefined) byPartition.set(partition, [record]);
       else list.push(record);
     }
-    const written = await Promise.all(
-      [...byPartition].map(([partition, list]) => this.#writeOrDivide(partition, list)),
-    );
-    return written.flat();
+    return byPartition;
   }
 
-  /** Splits the batch if it exceeds the topic's size limit. */
-  async #writeOrDivide(partition: number, records: readonly ProducedRecord[]): Promise<readonly Written[]> {
-    try {
-      return [await this.#writeTo(partition, records)];
-    } catch (error) {
-      const isTooLarge = error instanceof ResponseError && tooLargeCodes.has(error.errorCode);
-      if (!isTooLarge || records.length === 1) throw error;
-      const middle = Math.ceil(records.length / 2);
-      const first = await this.#writeOrDivide(partition, records.slice(0, middle));
-      return [...first, ...(await this.#writeOrDivide(partition, records.slice(middle)))];
+  /** See `PartitionWriter.write`. */
+  send(
+    partition: number,
+    records: readonly ProducedRecord[],
+    onFailure?: () => void,
+  ): Promise<readonly BatchOutcome[]> {
+    let writer = this.#writers.get(partition);
+    if (writer === undefined) {
+      const { acks, compression, identity, topic, transaction } = this.#options;
+      writer = new PartitionWriter(this.#cluster, {
+        topic,
+        partition,
+        acks,
+        compression,
+        transaction,
+        producerId: this.#producerId,
+        producerEpoch: this.#producerEpoch,
+        sequence: identity?.sequences.get(partition) ?? 0,
+        metadata: (isStale) => this.#metadata(isStale),
+        limits: () => this.limits(),
+      });
+      this.#writers.set(partition, writer);
     }
-  }
-
-  async #writeTo(partition: number, records: readonly ProducedRecord[]): Promise<Written> {
-    const { acks, topic, transaction } = this.#options;
-    await transaction?.include({ topic, partition });
-    const baseSequence = this.#producerId < 0 ? -1 : (this.#sequences.get(partition) ?? 0);
-    let offsetDelta = -1;
-    const spaced = (record: ProducedRecord): NewRecord => {
-      offsetDelta += 1 + (record.gap ?? 0);
-      return { ...record, offsetDelta };
-    };
-    const batch = buildBatch({
-      records: records.some(({ gap }) => gap) ? records.map(spaced) : records,
-      compression: this.#options.compression,
-      producerId: this.#producerId,
-      producerEpoch: this.#producerEpoch,
-      baseSequence,
-      isTransactional: transaction !== undefined,
-    });
-    // A broker closes the connection without a response if a request is far too large.
-    if (batch.length > ASK_SIZE_BYTES) await this.#checkSize(records[0]!, batch.length);
-    const { baseOffset, errorCode, errorMessage, recordErrors } = await sendBatch(
-      this.#cluster,
-      { topic, partition, records: batch, acks, transactionalId: transaction?.transactionalId },
-      (isStale) => this.#metadata(isStale),
-    );
-    if (tooLargeCodes.has(errorCode) && records.length === 1)
-      await this.#checkSize(records[0]!, batch.length);
-    // The summary of schema validation has the first record's error, and also its position.
-    const detail = errorMessage?.startsWith('Schema validation') ? null : recordErrors[0];
-    check(
-      errorCode,
-      `Topic ${topic}, partition ${partition}`,
-      detail?.batchIndexErrorMessage ?? errorMessage,
-    );
-    if (baseSequence >= 0)
-      this.#sequences.set(partition, (baseSequence + lastOffsetDeltaOf(batch, 0) + 1) % 2 ** 31);
-    return { partition, baseOffset, count: records.length };
-  }
-
-  /** @throws RecordTooLargeError  if the size exceeds the topic's limit. */
-  async #checkSize(record: ProducedRecord, sizeBytes: number): Promise<void> {
-    const { topic } = this.#options;
-    this.#sizeBytesMax ??= describeTopicConfig(this.#cluster, topic).then(
-      (settings) =>
-        Number(settings.find(({ key }) => key === 'max.message.bytes')?.value ?? Number.POSITIVE_INFINITY),
-      // If the settings cannot be read, leave it to the broker to reject the batch.
-      () => Number.POSITIVE_INFINITY,
-    );
-    const sizeBytesMax = await this.#sizeBytesMax;
-    if (sizeBytes > sizeBytesMax) throw new RecordTooLargeError(topic, record, sizeBytes, sizeBytesMax);
+    return writer.write(records, onFailure);
   }
 
   async #metadata(isStale: boolean): Promise<Topic> {

@@ -9,6 +9,7 @@ import {
 } from '../../../protocol';
 import type { TopicPartition } from '../admin/offsets';
 import type { Cluster, Topic } from '../cluster';
+import type { ClientConnection } from '../connection';
 import { check, ResponseError } from '../errors';
 
 // From version 13 on topics are named by id; names work with brokers of every version.
@@ -26,6 +27,8 @@ export interface BatchToSend extends TopicPartition {
   /** -1 by default. */
   readonly acks?: -1 | 0 | 1;
   readonly transactionalId?: string | undefined;
+  /** Called for each attempt that has failed, but may have written the batch. */
+  readonly onUnknownOutcome?: () => void;
 }
 
 type PartitionResponse = ValueOf<typeof ProduceResponse>['responses'][number]['partitionResponses'][number];
@@ -37,7 +40,29 @@ export interface SendResult
   > {
   /** An earlier attempt may have written the batch, whatever the error code says. */
   readonly isRetry: boolean;
+  readonly connection: ClientConnection;
 }
+
+export type AttemptResult = Omit<SendResult, 'isRetry'>;
+
+/** A broker responds with these only before it appends. Any other error may come after that, as a change of leader does. */
+const notAppendedCodes: ReadonlySet<number> = new Set<number>([
+  ErrorCode.CORRUPT_MESSAGE,
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.INVALID_TOPIC_EXCEPTION,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+  ErrorCode.NOT_ENOUGH_REPLICAS,
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+  ErrorCode.INVALID_TIMESTAMP,
+  ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
+  ErrorCode.POLICY_VIOLATION,
+  ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+  ErrorCode.INVALID_PRODUCER_EPOCH,
+  ErrorCode.UNKNOWN_PRODUCER_ID,
+  ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+  ErrorCode.INVALID_RECORD,
+]);
 
 const UNACKNOWLEDGED = {
   errorCode: ErrorCode.NONE,
@@ -48,36 +73,21 @@ const UNACKNOWLEDGED = {
 };
 
 /**
- * Retries within the timeout, each time with the current leader. Returns the errors that a retry cannot fix.
- *
- * @param metadata  Returns the topic, from a cache unless `isStale`. If it reports the topic as unknown, that is final.
- * @throws ResponseError, BrokerConnectionError
+ * Makes one attempt. The request is written before this returns, so requests leave in the order of the calls.
+ * @throws BrokerConnectionError
  */
-export function sendBatch(
-  cluster: Cluster,
-  { acks = -1, partition, records, topic, transactionalId }: BatchToSend,
-  metadata = (isStale: boolean): Promise<Topic> => awaitTopic(cluster, topic, isStale),
-): Promise<SendResult> {
-  const about = `Topic ${topic}, partition ${partition}`;
-  const { timeoutMs } = cluster;
+export async function attemptBatch(
+  connection: ClientConnection,
+  { acks = -1, onUnknownOutcome, partition, records, topic, transactionalId }: BatchToSend,
+  timeoutMs: number,
+): Promise<AttemptResult> {
   const topicData = [{ name: topic, partitionData: [{ index: partition, records }] }];
   const request = { transactionalId: transactionalId ?? null, acks, timeoutMs, topicData };
-  let attempts = 0;
-  // The leader of a partition that is in the metadata may not know of it yet.
-  let isInMetadata = false;
-  const attempt = async (): Promise<SendResult> => {
-    const isRetry = attempts++ > 0;
-    isInMetadata = false;
-    const { errorCode, partitions } = await metadata(isRetry);
-    check(errorCode, `Topic ${topic}`);
-    const leaderId = partitions[partition]?.leaderId;
-    if (leaderId === undefined) throw new ResponseError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, about);
-    isInMetadata = true;
-    if (leaderId < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, about);
-    const connection = await cluster.broker(leaderId);
+  const wasOpen = connection.isOpen;
+  try {
     if (acks === 0) {
       await connection.sendOnly(exchange, request);
-      return { ...UNACKNOWLEDGED, isRetry };
+      return { ...UNACKNOWLEDGED, connection };
     }
     const { responses } = await connection.send(
       transactionalId === undefined ? exchange : transactionalExchange,
@@ -85,6 +95,45 @@ export function sendBatch(
       timeoutMs,
     );
     const result = responses[0]!.partitionResponses[0]!;
+    if (result.errorCode !== ErrorCode.NONE && !notAppendedCodes.has(result.errorCode)) onUnknownOutcome?.();
+    return { ...result, connection };
+  } catch (error) {
+    if (wasOpen) onUnknownOutcome?.();
+    throw error;
+  }
+}
+
+/**
+ * Retries within the timeout, each time with the current leader. Returns the errors that a retry cannot fix.
+ *
+ * @param metadata  Returns the topic, from a cache unless `isStale`. If it reports the topic as unknown, that is final.
+ * @param begun  The first attempt, if the caller has made it.
+ * @throws ResponseError, BrokerConnectionError
+ */
+export function sendBatch(
+  cluster: Cluster,
+  batch: BatchToSend,
+  metadata = (isStale: boolean): Promise<Topic> => awaitTopic(cluster, batch.topic, isStale),
+  begun: Promise<AttemptResult> | null = null,
+): Promise<SendResult> {
+  const { partition, topic } = batch;
+  const about = `Topic ${topic}, partition ${partition}`;
+  let attempts = 0;
+  // The leader of a partition that is in the metadata may not know of it yet.
+  let isInMetadata = true;
+  const sendToLeader = async (isRetry: boolean): Promise<AttemptResult> => {
+    isInMetadata = false;
+    const { errorCode, partitions } = await metadata(isRetry);
+    check(errorCode, `Topic ${topic}`);
+    const leaderId = partitions[partition]?.leaderId;
+    if (leaderId === undefined) throw new ResponseError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, about);
+    isInMetadata = true;
+    if (leaderId < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, about);
+    return attemptBatch(await cluster.broker(leaderId), batch, cluster.timeoutMs);
+  };
+  const attempt = async (): Promise<SendResult> => {
+    const isRetry = attempts++ > 0;
+    const result = await (begun === null || isRetry ? sendToLeader(isRetry) : begun);
     if (result.errorCode !== ErrorCode.NONE) {
       const error = new ResponseError(result.errorCode, about, result.errorMessage);
       if (error.isRetriable) throw error;

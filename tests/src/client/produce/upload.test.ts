@@ -1,0 +1,143 @@
+import { CompressionCode } from '../../../../protocol/batch';
+import { createTopic } from '../../../../src/client/admin/topics';
+import { Cluster, parseBootstrap } from '../../../../src/client/cluster';
+import { Producer } from '../../../../src/client/produce/producer';
+import { type NumberedRecord, Upload } from '../../../../src/client/produce/upload';
+import { Broker } from '../../../../src/embedded';
+import { SeededRandom } from '../../../../tests/sim/random';
+
+jest.setTimeout(120_000);
+
+let broker: Broker;
+const clusters: Cluster[] = [];
+beforeAll(async () => {
+  broker = await Broker.start();
+});
+afterEach(() => {
+  for (const cluster of clusters.splice(0)) cluster.destroy();
+});
+afterAll(() => broker.stop());
+
+function connect(timeoutMs = 60_000): Cluster {
+  const bootstrap = parseBootstrap(broker.bootstrapServers)!;
+  clusters.push(new Cluster({ bootstrap, clientId: 'upload', timeoutMs }));
+  return clusters.at(-1)!;
+}
+
+async function producerOfNew(topic: string, partitions: number, configs: Record<string, string> = {}) {
+  const cluster = connect();
+  const shape = { name: topic, partitions, replicationFactor: 1, configs: Object.entries(configs) };
+  await createTopic(cluster, shape, false);
+  const producer = new Producer(cluster, {
+    topic,
+    acks: -1,
+    compression: CompressionCode.none,
+    partition: null,
+    allowAutoTopicCreation: true,
+  });
+  await producer.start();
+  return { cluster, producer };
+}
+
+const recordAt = (position: number, sizeBytes = 0): NumberedRecord => ({
+  timestamp: Date.now(),
+  key: Buffer.from(`k${position}`),
+  value: Buffer.from(`${position}`.padEnd(sizeBytes)),
+  line: position + 1_000,
+  position,
+});
+
+const storedIn = async (topic: string) =>
+  (await broker.test.waitForRecords(topic, { count: 0 })).map(({ offset, partition, value }) => ({
+    partition,
+    offset,
+    position: Number(value),
+  }));
+
+test('five batches are in flight once the first is acknowledged', async () => {
+  const { cluster, producer } = await producerOfNew('window', 1);
+  const id = broker.test.fault({ api: 'Produce', topic: 'window', silence: true, skip: 1 });
+  const upload = new Upload(producer, { onWritten: () => cluster.destroy() });
+  for (let position = 1; position <= 9; position++) await upload.add([recordAt(position)]);
+  const { notWritten, unknown, writtenCount } = await upload.settled();
+  broker.test.removeFault(id);
+  expect([writtenCount, `${unknown}`, `${notWritten}`]).toEqual([1, '2-6', '7-9']);
+});
+
+test('the check agrees with the broker about keys and sizes', async () => {
+  const configs = { 'cleanup.policy': 'delete,compact', 'max.message.bytes': '500' };
+  const { producer } = await producerOfNew('checked', 1, configs);
+  const refusalOf = await producer.recordCheck();
+  const records = Array.from({ length: 12 }, (_, at) => recordAt(1, 422 + at));
+  const results = new Set<string>();
+  for (const record of [...records, { ...recordAt(1), key: null }]) {
+    const isWritten = await producer.write([record]).then(Boolean, () => false);
+    results.add(`${isWritten} ${refusalOf(record)?.replace(/\d+/, 'N') ?? 'accepted'}`);
+  }
+  expect([...results]).toEqual([
+    'true accepted',
+    'false the record makes a batch of N bytes, and max.message.bytes is 500',
+    'false the record has no key, which the compacted topic checked requires',
+  ]);
+});
+
+const PASSING_FAULTS = [
+  { error: 'NOT_LEADER_OR_FOLLOWER' },
+  { error: 'NOT_ENOUGH_REPLICAS' },
+  { error: 'REQUEST_TIMED_OUT' },
+  { close: true },
+  { loseAnswer: true },
+] as const;
+const ENDINGS = ['none', 'no key', 'too large', 'denied', 'lost client'] as const;
+
+test.each(Array.from({ length: 60 }, (_, seed) => seed))(
+  'the outcome agrees with the log, with the faults of seed %i',
+  async (seed) => {
+    const random = new SeededRandom(seed);
+    const [topic, ending] = [`faults-${seed}`, ENDINGS[seed % ENDINGS.length]!];
+    // Batches are split, because they are too small for the upload to read this limit.
+    const configs = { 'cleanup.policy': 'compact', 'max.message.bytes': random.pick(['600', '9000']) };
+    const { cluster, producer } = await producerOfNew(topic, 1 + random.below(3), configs);
+    const records = Array.from({ length: 120 }, (_, at) => recordAt(at, random.below(200)));
+    const bad = random.below(records.length);
+    if (ending === 'no key') records[bad] = { ...recordAt(bad), key: null };
+    if (ending === 'too large') records[bad] = recordAt(bad, 10_000);
+    const inject = (fault: object, skip: number) =>
+      broker.test.fault({ api: 'Produce', topic, skip, times: 1 + random.below(2), ...fault });
+    const ids = Array.from({ length: random.below(4) }, () =>
+      inject(random.pick(PASSING_FAULTS), random.below(12)),
+    );
+    if (ending === 'denied') ids.push(inject({ error: 'TOPIC_AUTHORIZATION_FAILED' }, random.below(10)));
+    const [reported, lostAfter] = [[] as string[], random.below(60)];
+    const upload = new Upload(producer, {
+      onWritten({ baseOffset, count, partition }) {
+        for (let at = 0; at < count; at++) reported.push(`${partition}/${baseOffset + at}`);
+        if (ending === 'lost client' && reported.length > lostAfter) cluster.destroy();
+      },
+    });
+    for (const rest = [...records]; rest.length > 0; ) {
+      await upload.add(rest.splice(0, 1 + random.below(12)));
+      if (random.below(4) === 0) await upload.settled();
+    }
+    const { failure, notWritten, unknown, writtenCount } = await upload.settled();
+    for (const id of ids) broker.test.removeFault(id);
+
+    const stored = await storedIn(topic);
+    const known = stored.filter(({ position }) => !unknown.has(position));
+    const written = records
+      .map(({ position }) => position)
+      .filter((position) => !unknown.has(position) && !notWritten.has(position));
+    expect(known.map(({ position }) => position).sort((left, right) => left - right)).toEqual(written);
+    expect(known.map(({ offset, partition }) => `${partition}/${offset}`).sort()).toEqual(reported.sort());
+    expect(writtenCount).toBe(written.length);
+    // Each partition has the beginning of its records, in their order.
+    for (const [partition, placed] of await producer.place(records.filter(({ key }) => key !== null))) {
+      const own = stored.filter((one) => one.partition === partition).map(({ position }) => position);
+      expect(own).toEqual(placed.slice(0, own.length).map(({ position }) => position));
+    }
+    if (ending === 'none') expect([failure, writtenCount]).toEqual([null, records.length]);
+    if (ending === 'no key' || ending === 'too large') expect(failure?.line).toBe(records[bad]!.line);
+    if (ending !== 'lost client' && ids.length <= (ending === 'denied' ? 1 : 0))
+      expect(`${unknown}`).toBe('');
+  },
+);
