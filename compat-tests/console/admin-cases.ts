@@ -26,7 +26,7 @@ export const adminCases: readonly Case[] = [
       await tab.click('Check compatibility');
       await tab.sees('dialog', 'It is not compatible', 'READER_FIELD_MISSING_DEFAULT_VALUE');
       await tab.inspect('schema-check');
-      await tab.click('Cancel');
+      await tab.discard();
       await tab.click('Set compatibility');
       await tab.choose('Level', 'NONE');
       await tab.click('Save');

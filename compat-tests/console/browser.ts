@@ -111,6 +111,12 @@ export class Tab {
     return this.page.getByRole('button', { name, exact: true }).last().click();
   }
 
+  /** Closes a dialog that has been edited. */
+  async discard(): Promise<void> {
+    await this.click('Cancel');
+    await this.click('Discard');
+  }
+
   fill(label: string, text: string): Promise<void> {
     return this.page.getByLabel(label, { exact: true }).last().fill(text);
   }

@@ -60,7 +60,7 @@ async function checkEditor(pipeline: Pipeline): Promise<void> {
     await tab.sees('dialog .notice', ...expected);
     await tab.sees('dialog', 'FileStreamSinkConnector');
     await tab.inspect(picture);
-    await tab.click('Cancel');
+    await tab.discard();
   };
   await rejects(
     { 'connector.class': 'Missing' },

@@ -185,6 +185,7 @@ export const recordCases: readonly Case[] = [
       await tab.click('Produce');
       await tab.fill('Value', `{"it's": 1,}`);
       await tab.page.keyboard.press('Escape');
+      await tab.click('Discard');
       await tab.counts(tab.page.locator('dialog'), 0);
       await tab.click('Produce');
       await tab.sees('dialog', 'not valid JSON');

@@ -13,6 +13,7 @@ import { adminCases } from './admin-cases';
 import { brokerCases } from './broker-cases';
 import { type ConsoleBroker, launchBrowser, Tab } from './browser';
 import { cdcCases } from './cdc-cases';
+import { connectionCases } from './connection-cases';
 import { connectorCases } from './connector-cases';
 import { decodingCases } from './decoding-cases';
 import { proxyCases } from './proxy-cases';
@@ -36,6 +37,7 @@ async function main(): Promise<void> {
     ...brokerCases,
     ...decodingCases,
     ...adminCases,
+    ...connectionCases,
     ...proxyCases,
     ...cdcCases,
     ...connectorCases,

@@ -89,7 +89,7 @@ export const screenCases: readonly Case[] = [
       await tab.counts(tab.page.locator('nav [aria-label="1 problem"]'), 1);
       await tab.inspect('problem-count');
       await tab.visit('overview');
-      await tab.sees('.problems code', 'pyralog topic alter --set');
+      await tab.sees('.problems code', 'pyralog topic alter tiny --set max.message.bytes=');
       await tab.inspect('problem-commands');
     },
   },

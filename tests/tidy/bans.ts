@@ -75,7 +75,7 @@ export const bans: readonly Ban[] = [
     instead: 'take host.random',
     pattern: /\bMath\.random\b|\brandom(?:UUID|Bytes|Int|FillSync)\b|\bgetRandomValues\b/g,
     where: product,
-    except: ['src/host/node/host.ts', 'src/client/random.ts', ...worldFiles.lock],
+    except: [page, 'src/host/node/host.ts', 'src/client/random.ts', ...worldFiles.lock],
     bad: ['const at = Math.random() * 5;', 'const id = randomUUID();', 'crypto.randomBytes(16)'],
     good: ['host.random.bytes(16)', 'random.below(5)'],
   },

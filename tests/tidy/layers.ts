@@ -295,7 +295,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'services/admin',
     'broker',
   ],
-  // The console's page. It runs in a browser, and takes only the API's types from the console.
+  // The console's page. It runs in a browser, and takes only the API's types and its list of changes from the console.
   'services/console/page': ['text', 'services/console/server'],
   // Parses a command line and explains usage errors; runs nothing.
   'cli/parse': ['text', 'version'],

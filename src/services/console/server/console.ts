@@ -29,14 +29,16 @@ import type { TestEndpoint } from '../../admin/test-controls';
 import { hostProblem, originProblem, SECURITY_HEADERS, TOKEN_HEADER } from './access';
 import type { Session } from './api';
 import { readInput, readRouteInput } from './body';
+import { CHANGE_HEADER, isChange } from './change-routes';
 import type { Failure } from './common-api';
 import { checkConnect } from './connect-check';
 import type { Apis, Context } from './context';
 import { ConsoleError, codeOf, invalid, statuses } from './errors';
 import { Logins, loginReason } from './logins';
+import { RecentChanges } from './recent-changes';
 import { recordSchemasOf } from './record-schemas';
 import { ResponseBuffers } from './response-buffers';
-import { calls, isChange, streams } from './routes';
+import { calls, streams } from './routes';
 import { Samples } from './samples';
 import { runTest, testStateOf } from './test-controls';
 
@@ -73,6 +75,7 @@ const json = (value: unknown, status = 200): ApiResponse => ({
 export class Console implements ConsoleServer {
   readonly checkConnect = checkConnect;
   readonly #logins = new Logins();
+  readonly #recentChanges = new RecentChanges();
   readonly #samples = new Samples();
   readonly #liveViews = new Shares(() => LIVE_VIEWS_MAX);
   readonly #scans = new Shares(() => SCANS_MAX);
@@ -171,7 +174,8 @@ export class Console implements ConsoleServer {
     // Saves reading an upload.
     if (policy.isReadOnly && name === 'produce') throw readOnly();
     const input = await readRouteInput(name, exchange, context);
-    if (policy.isReadOnly && isChange(name, input)) throw readOnly();
+    if (policy.isReadOnly && isChange(name, input.fields)) throw readOnly();
+    this.#recentChanges.admit(exchange.headers[CHANGE_HEADER]);
     if (isStream) return this.#stream(name, streams[name as keyof typeof streams](input, context), visit);
     if (name !== 'test') return json(await calls[name as keyof typeof calls](input, context));
     const tests = this.#testsFor(visit, context.permissions);

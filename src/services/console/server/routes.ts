@@ -28,7 +28,6 @@ import { readRows } from './rows';
 import { history, search } from './search';
 import { checkSchema, configureSubject, deleteSubject, exampleOf, registerSchema } from './subject-changes';
 import { describeSubject, listSubjects } from './subjects';
-import { READING_COMMANDS } from './test-controls';
 import {
   addTopic,
   changeTopic,
@@ -112,10 +111,3 @@ export const calls: {
 export const streams: {
   readonly [Name in keyof Streams]: (input: Input, context: Context) => AsyncGenerator<string | object>;
 } = { tail, search, history, download, rows: readRows };
-
-/** Whether a read-only console rejects the request. */
-export function isChange(name: string, input: Input): boolean {
-  if (name === 'group/reset') return input.flag('execute');
-  if (name === 'test') return !READING_COMMANDS.includes(input.fields.command);
-  return name === 'produce' || name.includes('/');
-}

@@ -3,12 +3,11 @@
 import { commandLine } from '../../../text/command-line';
 import type { TestEndpoint } from '../../admin/test-controls';
 import type { Calls, TestState } from './api';
+import { isChange } from './change-routes';
 import type { Context } from './context';
 import { ConsoleError, invalid } from './errors';
 import { Input } from './input';
 
-/** These change nothing. */
-export const READING_COMMANDS: readonly unknown[] = ['time', 'faults', 'snapshots', 'explain'];
 const POSITIONAL: readonly string[] = ['duration', 'name', 'id'];
 const DEFAULT_ADMIN = /^(?:localhost|127\.0\.0\.1):9644$/;
 /** Smaller differences between the clocks are noise. */
@@ -49,7 +48,7 @@ export async function runTest(
     const option = `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     return value === true ? option : `${option}=${value}`;
   });
-  if (!READING_COMMANDS.includes(name)) context.changed(`run ${commandLine(`test ${name}`, names, options)}`);
+  if (isChange('test', input.fields)) context.changed(`run ${commandLine(`test ${name}`, names, options)}`);
   const connection = DEFAULT_ADMIN.test(admin) ? [] : ['--admin', admin];
   const command = commandLine(`test ${name}`, names, [...options, ...connection]);
   return { command, result: result as Record<string, unknown> };

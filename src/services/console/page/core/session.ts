@@ -1,8 +1,10 @@
 /** What the page knows about the broker on every screen. */
 import { batch, computed, effect, signal } from '@preact/signals';
 import type { Session } from '../../server/api';
-import { type ApiError, asApiError, call, logoutReason, token } from './api';
+import { ApiError, asApiError, call, logoutReason, noticingDelay, token } from './api';
+import { NO_RESPONSE } from './failure';
 import { isVisible, poll } from './poll';
+import { toast } from './toast';
 
 export const session = signal<Session | null>(null);
 export const sessionError = signal<ApiError | null>(null);
@@ -36,11 +38,15 @@ export function watchSession(): void {
     if (!isVisible.value && session.peek() !== null) return undefined;
     return poll(2000, async (abort) => {
       try {
-        const current = await call('session', {}, abort);
+        const current = await noticingDelay(call('session', {}, abort), () => {
+          sessionError.value = new ApiError('offline', NO_RESPONSE);
+        });
         batch(() => {
           if (sessionError.peek() !== null) refresh();
           sessionError.value = null;
           if (token.peek() !== null && current.loginReason) logoutReason.value = current.loginReason;
+          // A message is not for the next user.
+          if (current.principal !== session.peek()?.principal) toast.value = null;
           noteStart(current);
           session.value = current;
         });

@@ -12,7 +12,8 @@ import { Icon, type IconName } from './icon';
 export const FOCUSABLE = { tabIndex: 0 };
 
 interface ButtonProps {
-  onClick: () => void;
+  /** Until a promise that it returns has settled, the button is busy and ignores clicks. */
+  onClick: () => unknown;
   children: ComponentChildren;
   icon?: IconName;
   kind?: 'primary' | 'danger' | 'quiet';
@@ -27,8 +28,21 @@ const actionOf = (onClick: () => void, denial: Denial) =>
     : { 'aria-disabled': true, title: denial, onClick: () => showFailure(denial) };
 
 export function Button({ onClick, children, icon, kind, label, denial = null }: ButtonProps) {
+  const [isBusy, setIsBusy] = useState(false);
+  const click = (): void => {
+    const result = isBusy ? null : onClick();
+    if (!(result instanceof Promise)) return;
+    setIsBusy(true);
+    void result.finally(() => setIsBusy(false));
+  };
   return (
-    <button type="button" class={`button ${kind ?? ''}`} aria-label={label} {...actionOf(onClick, denial)}>
+    <button
+      type="button"
+      class={`button ${kind ?? ''}`}
+      aria-label={label}
+      aria-busy={isBusy || undefined}
+      {...actionOf(click, denial)}
+    >
       {icon && <Icon name={icon} />}
       {children}
     </button>

@@ -1,9 +1,10 @@
 /** Modal dialogs, and the message after a change. */
 import { signal } from '@preact/signals';
-import type { ComponentChildren, VNode } from 'preact';
+import { type ComponentChildren, Fragment, type VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Change } from '../../server/common-api';
-import { asApiError } from '../core/api';
+import { ApiError, asApiError, changeScope, noticingDelay } from '../core/api';
+import { failureText } from '../core/failure';
 import { refresh } from '../core/session';
 import { showFailure, toast } from '../core/toast';
 import { Button, Command, IconButton } from './controls';
@@ -12,10 +13,15 @@ import { Notice } from './states';
 
 const TOAST_MS = 15_000;
 
-const dialog = signal<VNode | null>(null);
+const dialog = signal<{ content: VNode; lifetime: AbortController } | null>(null);
 
+/** Replaces the open dialog, and stops waiting for its changes. */
 export function openDialog(content: VNode | null): void {
-  dialog.value = content;
+  dialog
+    .peek()
+    ?.lifetime.abort(new ApiError('offline', 'The dialog was closed before the broker responded.'));
+  dialog.value = content && { content, lifetime: new AbortController() };
+  changeScope.value = dialog.peek()?.lifetime.signal ?? null;
 }
 
 export const closeDialog = (): void => openDialog(null);
@@ -26,8 +32,11 @@ export function reportChange(message: string, { command }: Change): void {
   refresh();
 }
 
-export function reportFailure(error: unknown): void {
-  showFailure(asApiError(error).message);
+/** For a change that has no dialog, or no longer has one. */
+export function reportFailure(error: unknown, doubt?: string): void {
+  const { isUncertain } = asApiError(error);
+  showFailure(failureText(error, doubt), isUncertain);
+  if (isUncertain) refresh();
 }
 
 export function Overlays() {
@@ -36,14 +45,14 @@ export function Overlays() {
     toast.value = null;
   };
   useEffect(() => {
-    if (current === null) return undefined;
+    if (current === null || current.isLasting) return undefined;
     // The message stays while the user points at it or copies from it.
     const timer = setInterval(() => element.current?.matches(':hover, :focus-within') || dismiss(), TOAST_MS);
     return () => clearInterval(timer);
   }, [current]);
   return (
     <>
-      {dialog.value}
+      <Fragment key={dialog.value?.lifetime}>{dialog.value?.content}</Fragment>
       <div role="status" aria-label="Last change">
         {current && (
           <div class={current.command === null ? 'toast bad' : 'toast'} ref={element}>
@@ -63,10 +72,13 @@ export function Overlays() {
 export function Dialog({
   title,
   kind = '',
+  onDismiss = closeDialog,
   children,
 }: {
   title: string;
   kind?: string;
+  /** Called for Escape and the button Close. */
+  onDismiss?: () => void;
   children: ComponentChildren;
 }) {
   const element = useRef<HTMLDialogElement>(null);
@@ -82,11 +94,30 @@ export function Dialog({
       opener?.focus();
     };
   }, []);
+  useLayoutEffect(() => {
+    // A browser lets a page prevent only one `cancel` event in a row, but every key.
+    const listener = (event: KeyboardEvent): void => {
+      if (event.key !== 'Escape' || event.isComposing) return;
+      event.preventDefault();
+      onDismiss();
+    };
+    document.addEventListener('keydown', listener);
+    return () => document.removeEventListener('keydown', listener);
+  }, [onDismiss]);
+  const onCancel = (event: Event): void => {
+    event.preventDefault();
+    (event.cancelable ? onDismiss : closeDialog)();
+  };
   return (
-    <dialog ref={element} class={kind} aria-label={title} onCancel={closeDialog}>
+    <dialog
+      ref={element}
+      class={kind}
+      aria-label={title}
+      onCancel={(event) => event.target === element.current && onCancel(event)}
+    >
       <header>
         <h2>{title}</h2>
-        <IconButton icon="close" label="Close" onClick={closeDialog} />
+        <IconButton icon="close" label="Close" onClick={onDismiss} />
       </header>
       {children}
     </dialog>
@@ -96,55 +127,112 @@ export function Dialog({
 /** Returns the text of a form's field. */
 export type Fields = (name: string) => string;
 
-/** Runs `submit` for a form, one at a time, and keeps its failure. */
-export function useSubmit(submit: (field: Fields) => Promise<void>) {
-  const [state, setState] = useState({ isBusy: false, failure: '' });
-  const onSubmit = (event: Event): void => {
-    event.preventDefault();
+export function fieldsOf(form: HTMLFormElement): Fields {
+  const data = new FormData(form);
+  return (name) => String(data.get(name) ?? '');
+}
+
+/** @param abort  Fires when the dialog closes. Pass it to each call that follows an `await`. */
+type Submit = (field: Fields, abort: AbortSignal) => Promise<void>;
+
+const IDLE = { isBusy: false, isLate: false, error: null as ApiError | null };
+
+/** Runs the actions of a form, one at a time, and keeps the last failure. */
+export function useSubmit() {
+  const [state, setState] = useState(IDLE);
+  const run = (form: HTMLFormElement, action: (field: Fields) => Promise<void>): void => {
     if (state.isBusy) return;
-    const data = new FormData(event.currentTarget as HTMLFormElement);
-    setState({ isBusy: true, failure: '' });
-    submit((name) => String(data.get(name) ?? '')).then(
-      () => setState({ isBusy: false, failure: '' }),
-      (error: unknown) => setState({ isBusy: false, failure: asApiError(error).message }),
+    setState({ ...IDLE, isBusy: true });
+    noticingDelay(action(fieldsOf(form)), () => setState({ ...IDLE, isBusy: true, isLate: true })).then(
+      () => setState(IDLE),
+      (error: unknown) => setState({ ...IDLE, error: asApiError(error) }),
     );
   };
-  return { ...state, onSubmit };
+  return { ...state, run };
 }
 
 interface FormDialogProps {
   title: string;
   /** The text of the button. */
   action: string;
-  submit: (field: Fields) => Promise<void>;
+  submit: Submit;
+  /** A second button, which also closes the dialog when it succeeds. */
+  other?: { action: string; submit: Submit } | undefined;
   isDangerous?: boolean;
   isBlocked?: boolean;
+  /** Whether closing would lose the user's work. By default, any input counts. */
+  isEdited?: boolean;
+  /** What may have happened if the outcome is unknown, as a sentence. */
+  doubt?: string;
   kind?: string;
   children: ComponentChildren;
 }
 
-/** Closes when `submit` succeeds, and otherwise shows why it failed. */
-export function FormDialog({
-  title,
-  action,
-  submit,
-  isDangerous,
-  isBlocked,
-  kind = '',
-  children,
-}: FormDialogProps) {
-  const { isBusy, failure, onSubmit } = useSubmit((field) => submit(field).then(closeDialog));
-  const submitOnCtrlEnter = (event: KeyboardEvent): void => {
-    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey) && !isBlocked)
-      (event.currentTarget as HTMLFormElement).requestSubmit();
-  };
+function DiscardQuestion({ isBusy, onKeep }: { isBusy: boolean; onKeep: () => void }) {
+  const element = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const previous = document.activeElement as HTMLElement | null;
+    element.current!.querySelector('button')!.focus();
+    return () => previous?.focus();
+  }, []);
   return (
-    <Dialog title={title} kind={kind}>
-      <form onSubmit={onSubmit} onKeyDown={submitOnCtrlEnter}>
+    <footer ref={element}>
+      <p role="alert">{isBusy && 'Closing does not undo the request. '}Discard what you entered?</p>
+      <Button onClick={onKeep}>{isBusy ? 'Keep waiting' : 'Keep editing'}</Button>
+      <Button kind="danger" onClick={closeDialog}>
+        Discard
+      </Button>
+    </footer>
+  );
+}
+
+/** Closes when `submit` succeeds, and otherwise shows why it failed and whether it may have taken effect. */
+export function FormDialog(props: FormDialogProps) {
+  const { title, action, submit, other, isDangerous, isBlocked, doubt, kind = '', children } = props;
+  const [abort] = useState(() => dialog.peek()!.lifetime.signal);
+  const form = useRef<HTMLFormElement>(null);
+  const [hasInput, setHasInput] = useState(false);
+  const [isAsking, setIsAsking] = useState(false);
+  const { isBusy, isLate, error, run } = useSubmit();
+  const start = (chosen: Submit): void => {
+    setIsAsking(false);
+    run(form.current!, async (field) => {
+      try {
+        await chosen(field, abort);
+        if (!abort.aborted) closeDialog();
+      } catch (thrown) {
+        if (asApiError(thrown).isUncertain && abort.aborted) reportFailure(thrown, doubt);
+        else if (asApiError(thrown).isUncertain) refresh();
+        throw thrown;
+      }
+    });
+  };
+  const onSubmit = (event: Event): void => {
+    event.preventDefault();
+    if (!isBlocked) start(submit);
+  };
+  const submitOnCtrlEnter = (event: KeyboardEvent): void => {
+    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) form.current!.requestSubmit();
+  };
+  const onInput = (): void => {
+    setHasInput(true);
+    setIsAsking(false);
+  };
+  const dismiss = (): void => ((props.isEdited ?? hasInput) ? setIsAsking(!isAsking) : closeDialog());
+  return (
+    <Dialog title={title} kind={kind} onDismiss={dismiss}>
+      <form ref={form} onSubmit={onSubmit} onKeyDown={submitOnCtrlEnter} onInput={onInput}>
         <div class="form">{children}</div>
-        {failure && <Notice tone="bad">{failure}</Notice>}
-        <footer>
-          <Button onClick={closeDialog}>Cancel</Button>
+        {isLate && <Notice>Still waiting for the broker.</Notice>}
+        {error && <Notice tone="bad">{failureText(error, doubt)}</Notice>}
+        {isAsking && <DiscardQuestion isBusy={isBusy} onKeep={() => setIsAsking(false)} />}
+        <footer hidden={isAsking}>
+          {other && (
+            <p>
+              <Button onClick={() => start(other.submit)}>{other.action}</Button>
+            </p>
+          )}
+          <Button onClick={dismiss}>Cancel</Button>
           <button
             type="submit"
             class={`button primary ${isDangerous ? 'danger' : ''}`}
@@ -255,7 +343,14 @@ interface ConfirmProps {
 export function Confirm({ title, action, name = '', run, children }: ConfirmProps) {
   const [typed, setTyped] = useState('');
   return (
-    <FormDialog isDangerous title={title} action={action} isBlocked={typed !== name} submit={run}>
+    <FormDialog
+      isDangerous
+      title={title}
+      action={action}
+      isBlocked={typed !== name}
+      isEdited={false}
+      submit={run}
+    >
       <p>{children}</p>
       {name && <Field label="Type its name to confirm" name="name" placeholder={name} onInput={setTyped} />}
     </FormDialog>

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import type { Gathered } from '../../server/api';
 import type { ApiError } from '../core/api';
-import { refresh } from '../core/session';
+import { refresh, sessionError } from '../core/session';
 import type { Loaded } from '../core/use-call';
 import { Button, type Tone } from './controls';
 import { Icon, type IconName } from './icon';
@@ -61,9 +61,17 @@ export function Failed({ error, retry = refresh }: { error: ApiError; retry?: ()
   );
 }
 
-export function Notice({ tone = 'warning', children }: { tone?: Tone; children: ComponentChildren }) {
+export function Notice({
+  tone = 'warning',
+  kind = '',
+  children,
+}: {
+  tone?: Tone;
+  kind?: string;
+  children: ComponentChildren;
+}) {
   return (
-    <div class={`notice ${tone}`} role={tone === 'bad' ? 'alert' : 'status'}>
+    <div class={`notice ${tone} ${kind}`} role={tone === 'bad' ? 'alert' : 'status'}>
       <Icon name={tone === 'good' ? 'check' : 'warning'} />
       <div>{children}</div>
     </div>
@@ -94,7 +102,9 @@ export function Await<T extends object>({
   const { missingBrokers = [] } = data as Partial<Gathered>;
   return (
     <>
-      {error !== null && error.code !== 'offline' && <Notice>This is not up to date: {error.message}</Notice>}
+      {error !== null && sessionError.value === null && (
+        <Notice kind="outdated">This is not up to date: {error.message}</Notice>
+      )}
       {missingBrokers.length > 0 && (
         <Notice>
           Incomplete: no response from broker{missingBrokers.length > 1 && 's'} {missingBrokers.join(', ')}.

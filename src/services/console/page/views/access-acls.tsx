@@ -7,7 +7,7 @@ import { go, link, parameter } from '../core/router';
 import { useCall } from '../core/use-call';
 import { AdminList } from '../ui/admin-list';
 import { Badge, Command } from '../ui/controls';
-import { Choice, Field, type Fields, FormDialog, reportChange, useSubmit } from '../ui/dialog';
+import { Choice, Field, type Fields, FormDialog, fieldsOf, reportChange } from '../ui/dialog';
 import { Card, Scroller } from '../ui/layout';
 import { Await, Empty, Notice } from '../ui/states';
 import { type Column, Table } from '../ui/table';
@@ -134,7 +134,10 @@ function Question({ operations }: { operations: Operations }) {
   const [type, setType] = useState(
     parameter('resourceType') in operations ? parameter('resourceType') : 'TOPIC',
   );
-  const { onSubmit } = useSubmit(async (field) => go(link(['access', 'check'], questionOf(field))));
+  const onSubmit = (event: Event): void => {
+    event.preventDefault();
+    go(link(['access', 'check'], questionOf(fieldsOf(event.currentTarget as HTMLFormElement))));
+  };
   return (
     <form class="form" onSubmit={onSubmit}>
       <div class="columns">

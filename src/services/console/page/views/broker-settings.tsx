@@ -5,16 +5,8 @@ import { call } from '../core/api';
 import { NONE } from '../core/format';
 import { linkHere, parameter, replace } from '../core/router';
 import { useCall } from '../core/use-call';
-import { Badge, Button, ChangeButton, FilterBox, filtered, Select } from '../ui/controls';
-import {
-  Choice,
-  closeDialog,
-  Field,
-  FormDialog,
-  openDialog,
-  reportChange,
-  reportFailure,
-} from '../ui/dialog';
+import { Badge, ChangeButton, FilterBox, filtered, Select } from '../ui/controls';
+import { Choice, Field, FormDialog, openDialog, reportChange } from '../ui/dialog';
 import { Card, Header, Scroller } from '../ui/layout';
 import { Await } from '../ui/states';
 import { type Column, Table } from '../ui/table';
@@ -45,16 +37,14 @@ function EditDialog({
       title={name}
       action="Save"
       submit={(field) => set(plain(name, field('value')), field('scope'))}
+      other={
+        source.startsWith('DYNAMIC')
+          ? { action: `Remove the value for ${scope}`, submit: () => set(null, scope) }
+          : undefined
+      }
     >
       <Field label="Value" name="value" initial={value ?? ''} isSecret={isSensitive} />
       <Choice label="Applies to" name="scope" options={['all brokers', 'this broker']} initial={scope} />
-      {source.startsWith('DYNAMIC') && (
-        <div>
-          <Button onClick={() => void set(null, scope).catch(reportFailure).then(closeDialog)}>
-            Remove the value for {scope}
-          </Button>
-        </div>
-      )}
     </FormDialog>
   );
 }

@@ -182,8 +182,8 @@ const ACTIONS = { pause: 'Pause', resume: 'Resume', restart: 'Restart' } as cons
 
 function Controls({ detail }: { detail: ConnectorDetail }) {
   const { name, worker, state, denial, editDenial } = detail;
-  const run = (action: keyof typeof ACTIONS): void =>
-    void call('connector/control', { connector: name, worker, action }).then(
+  const run = (action: keyof typeof ACTIONS): Promise<void> =>
+    call('connector/control', { connector: name, worker, action }).then(
       (change) => reportChange(`Connect will ${action} ${name}`, change),
       reportFailure,
     );

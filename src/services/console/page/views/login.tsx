@@ -9,9 +9,13 @@ export function Login() {
     document.title = 'Log in · Pyralog';
     user.current!.focus();
   }, []);
-  const { isBusy, failure, onSubmit } = useSubmit(async (field) =>
-    setToken((await call('login', { user: field('user'), password: field('password') })).token),
-  );
+  const { isBusy, error, run } = useSubmit();
+  const onSubmit = (event: Event): void => {
+    event.preventDefault();
+    run(event.currentTarget as HTMLFormElement, async (field) =>
+      setToken((await call('login', { user: field('user'), password: field('password') })).token),
+    );
+  };
   return (
     <main class="centered">
       <form class="card form login" onSubmit={onSubmit}>
@@ -26,8 +30,8 @@ export function Login() {
           Password
           <input name="password" type="password" autocomplete="current-password" required />
         </label>
-        {failure ? (
-          <Notice tone="bad">{failure}</Notice>
+        {error ? (
+          <Notice tone="bad">{error.message}</Notice>
         ) : (
           logoutReason.value && <Notice>{logoutReason.value}</Notice>
         )}

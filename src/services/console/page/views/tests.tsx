@@ -32,7 +32,7 @@ async function run(message: string, command: string, args: Args = {}): Promise<v
 const onClick =
   (message: string, command: string, args: Args = {}) =>
   () =>
-    void run(message, command, args).catch(reportFailure);
+    run(message, command, args).catch(reportFailure);
 
 /** Shown on every screen while the broker does not behave normally. */
 export function TestBanner() {
@@ -160,7 +160,7 @@ function Time({ tests: { isFrozen } }: { tests: TestState }) {
         </p>
         <div class="row">
           {['1m', '1h', '1d', '7d'].map((by) => (
-            <ChangeButton key={by} onClick={() => void advance(by).catch(reportFailure)}>
+            <ChangeButton key={by} onClick={() => advance(by).catch(reportFailure)}>
               +{by}
             </ChangeButton>
           ))}
@@ -311,7 +311,7 @@ export function Tests() {
             </p>
             <div class="row">
               <ChangeButton onClick={onClick('Recording requests', 'record')}>Start recording</ChangeButton>
-              <ChangeButton icon="download" onClick={() => void saveRecording().catch(reportFailure)}>
+              <ChangeButton icon="download" onClick={() => saveRecording().catch(reportFailure)}>
                 Stop and download
               </ChangeButton>
             </div>

@@ -3,16 +3,8 @@ import type { TopicDetail } from '../../server/api';
 import { call } from '../core/api';
 import { bytes, duration, NONE } from '../core/format';
 import { go, link, parameter } from '../core/router';
-import { Badge, Button, ChangeButton, FilterBox, filtered } from '../ui/controls';
-import {
-  Confirm,
-  closeDialog,
-  Field,
-  FormDialog,
-  openDialog,
-  reportChange,
-  reportFailure,
-} from '../ui/dialog';
+import { Badge, ChangeButton, FilterBox, filtered } from '../ui/controls';
+import { Confirm, Field, FormDialog, openDialog, reportChange } from '../ui/dialog';
 import { Card, Scroller } from '../ui/layout';
 import { type Column, Table } from '../ui/table';
 
@@ -44,7 +36,12 @@ function EditDialog({
       await call('topic/alter', { topic, configs: { [name]: to } }),
     );
   return (
-    <FormDialog title={name} action="Save" submit={(field) => set(plain(name, field('value')))}>
+    <FormDialog
+      title={name}
+      action="Save"
+      submit={(field) => set(plain(name, field('value')))}
+      other={isDefault ? undefined : { action: 'Use the default', submit: () => set(null) }}
+    >
       {documentation && <p class="muted">{documentation}</p>}
       <Field
         label="Value"
@@ -52,13 +49,6 @@ function EditDialog({
         initial={value ?? ''}
         hint={name.endsWith('.ms') ? 'Milliseconds, or a duration such as 7d' : ''}
       />
-      {!isDefault && (
-        <div>
-          <Button onClick={() => void set(null).catch(reportFailure).then(closeDialog)}>
-            Use the default
-          </Button>
-        </div>
-      )}
     </FormDialog>
   );
 }

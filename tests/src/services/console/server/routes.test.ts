@@ -1,9 +1,9 @@
-import { Input } from '../../../../../src/services/console/server/input';
-import { calls, isChange, streams } from '../../../../../src/services/console/server/routes';
+import { isChange } from '../../../../../src/services/console/server/change-routes';
+import { calls, streams } from '../../../../../src/services/console/server/routes';
 
 test('a read-only console rejects exactly the routes that change something', () => {
   const names = [...Object.keys(calls), ...Object.keys(streams)];
-  expect(names.filter((name) => isChange(name, new Input({ execute: true })))).toEqual([
+  expect(names.filter((name) => isChange(name, { execute: true }))).toEqual([
     'topic/create',
     'topic/alter',
     'topic/empty',
@@ -26,12 +26,7 @@ test('a read-only console rejects exactly the routes that change something', () 
     'quota/set',
     'setting/alter',
   ]);
-  expect(isChange('group/reset', new Input({ execute: false }))).toBe(false);
+  expect(isChange('group/reset', { execute: false })).toBe(false);
   const commands = ['faults', 'reset', 'unknown', ['time']];
-  expect(commands.map((command) => isChange('test', new Input({ command })))).toEqual([
-    false,
-    true,
-    true,
-    true,
-  ]);
+  expect(commands.map((command) => isChange('test', { command }))).toEqual([false, true, true, true]);
 });

@@ -1,0 +1,137 @@
+/** The console over a connection that is slow, breaks or hangs. */
+import assert from 'node:assert/strict';
+import { waitUntil } from '../../tests/support/wait';
+import { startBroker } from './browser';
+import type { Case, Context } from './case';
+import { Link } from './link';
+
+const UNKNOWN = 'The change may have been made';
+
+async function linked({ defer, open }: Context) {
+  const broker = await startBroker([{ topic: 't' }], ['--test-controls']);
+  const link = await Link.to(broker.url);
+  defer(() => link.close());
+  return { broker, link, tab: await open(link.url) };
+}
+
+export const connectionCases: readonly Case[] = [
+  {
+    name: 'connection: a change is done, not done or in doubt, and its response never reaches another dialog',
+    async run(context) {
+      const { link, tab } = await linked(context);
+      const create = async (topic: string): Promise<void> => {
+        await tab.click('Create topic');
+        await tab.enter('Name', topic);
+      };
+      await tab.visit('topics');
+      await create('t');
+      await tab.sees('dialog [role=alert]', /^(?!.*may have).*already exists/);
+      await tab.discard();
+
+      link.inject('break', 'topic/create');
+      await create('lost');
+      await tab.sees('dialog [role=alert]', UNKNOWN);
+      await tab.inspect('outcome-unknown');
+      await tab.discard();
+      await tab.sees(tab.rows('Topics'), 'lost');
+
+      link.inject('hold', 'topic/create');
+      await create('cancelled');
+      await waitUntil('the response', () => link.hits > 0);
+      await tab.click('Cancel');
+      await tab.sees('dialog', 'Closing does not undo the request');
+      await tab.click('Discard');
+      await tab.sees('.toast', UNKNOWN);
+      await tab.click('Create topic');
+      await tab.fill('Name', 'slow');
+      link.release();
+      await tab.sees(tab.rows('Topics'), 'cancelled');
+
+      link.inject('hold', 'topic/create');
+      await tab.click('Create');
+      await tab.sees('dialog', 'Still waiting for the broker');
+      link.release();
+      await tab.sees('.toast', 'Created slow');
+    },
+  },
+  {
+    name: 'connection: a change that the browser repeats by itself is made once',
+    async run(context) {
+      const { link, tab } = await linked(context);
+      await tab.visit('topics/t');
+      await tab.sees('main', 'No records yet');
+      await tab.click('Produce');
+      await tab.fill('Value', 'once');
+      link.inject('break', 'produce', 1);
+      await tab.click('Send');
+      await tab.sees('dialog [role=alert]', 'may have been');
+      await tab.fill('Value', 'last');
+      await tab.click('Send');
+      await tab.sees('.toast', 'Wrote offset 1 ');
+    },
+  },
+  {
+    name: 'connection: a request that hangs ends by itself',
+    isSlow: true,
+    async run(context) {
+      const { link, tab } = await linked(context);
+      await tab.visit('topics');
+      await tab.click('Create topic');
+      link.inject('hold', 'topic/create');
+      await tab.enter('Name', 'hanging');
+      await tab.page.locator('dialog [role=alert]').waitFor({ timeout: 120_000 });
+      await tab.sees('dialog [role=alert]', 'The broker does not respond', UNKNOWN);
+    },
+  },
+  {
+    name: 'connection: a paused broker and a late response do not look current',
+    async run(context) {
+      const { broker, link, tab } = await linked(context);
+      const reassures = () => tab.page.getByText('No problems right now').isVisible();
+      await tab.visit('overview');
+      await waitUntil('the overview', reassures);
+      broker.process.child.kill('SIGSTOP');
+      try {
+        await tab.sees('main', 'The broker does not respond');
+        assert.equal(await reassures(), false);
+        await tab.inspect('paused');
+      } finally {
+        broker.process.child.kill('SIGCONT');
+      }
+      await waitUntil('the overview', reassures);
+      link.inject('hold', 'overview');
+      await tab.sees('main', 'This is not up to date');
+      assert.equal(await reassures(), false);
+      link.release();
+      await waitUntil('the overview', reassures);
+    },
+  },
+  {
+    name: 'a dialog asks before Escape, Cancel or Close discards edits',
+    async run({ shop }) {
+      const { tab } = await shop();
+      const { keyboard } = tab.page;
+      const dialog = tab.page.locator('dialog');
+      await tab.visit('topics');
+      await tab.click('Create topic');
+      await keyboard.press('Escape');
+      await tab.counts(dialog, 0);
+      await tab.click('Create topic');
+      await tab.fill('Name', 'unsaved');
+      for (const leave of [
+        () => keyboard.press('Escape'),
+        () => tab.click('Close'),
+        () => tab.click('Cancel'),
+      ]) {
+        await leave();
+        await tab.sees(dialog, 'Discard what you entered?');
+        await tab.inspect('discard');
+        await keyboard.press('Escape');
+        await tab.sees(dialog, /^(?!.*Discard).*Create$/);
+      }
+      assert.equal(await tab.page.getByLabel('Name', { exact: true }).inputValue(), 'unsaved');
+      await tab.discard();
+      await tab.counts(dialog, 0);
+    },
+  },
+];
