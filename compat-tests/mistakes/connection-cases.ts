@@ -27,6 +27,8 @@ const wrongAddresses = (
     topic,
     listener: 'DOCKER',
     isSlow: true,
+    // A producer that only gets the metadata sends the same requests as a health check.
+    ...(action === 'produce' && { isNote: true }),
     make: onTopic(action, { restarts: true }),
     cause: /127\.0\.0\.1:\d+/,
     fix: /advertised\.listeners/,

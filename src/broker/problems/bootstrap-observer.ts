@@ -23,9 +23,7 @@ interface Redirected extends Series {
   readonly listener: string;
   readonly used: string;
   readonly advertised: string;
-  /** When its requests began to follow each other closely. */
-  burstMs: number;
-  /** It looks for a coordinator, or keeps asking to create its topic as a producer does. A health check does neither. */
+  /** It looks for a coordinator. A producer cannot be told from a health check, because both only ask for metadata. */
   isTrying: boolean;
 }
 
@@ -43,7 +41,6 @@ const OPENING_KEYS: readonly number[] = [17, 18, 36];
 const FIRST_REQUEST_MS = 5_000;
 /** The longest backoff of clients that cannot connect. */
 const REDIRECTED_PAUSE_MS_MAX = 35_000;
-const BURST_PAUSE_MS_MAX = 3_000;
 const REDIRECTED_MS = 2_000;
 const POLLING_PAUSE_MS_MAX = 2_500;
 
@@ -66,14 +63,14 @@ export class BootstrapObserver implements Observer {
     Metadata: (request: MetadataRequest, { topics }: MetadataResponse, context: RequestContext): void => {
       // A client that lists everything, or whose topic is missing, has no reason to connect.
       if (request.topics?.length && topics.some(({ errorCode }) => errorCode === 0))
-        this.#noteRedirection(context, context.header.apiVersion >= 4 && request.allowAutoTopicCreation);
+        this.#noteRedirection(context);
       const topic = topics[0];
       const isPoll = request.allowAutoTopicCreation && request.topics?.length === 1 && topic?.errorCode === 0;
       if (isPoll && topic.partitions.every(({ leaderId }) => leaderId >= 0))
         this.#notePoll(topic.name!, topic.partitions.length, context);
     },
     FindCoordinator: (_request: unknown, _response: unknown, context: RequestContext): void =>
-      this.#noteRedirection(context, false),
+      this.#noteRedirection(context),
   };
 
   round(nowMs: number): boolean {
@@ -114,7 +111,7 @@ export class BootstrapObserver implements Observer {
     }
   }
 
-  #noteRedirection({ broker, connection, header }: RequestContext, asksToCreate: boolean): void {
+  #noteRedirection({ broker, connection, header }: RequestContext): void {
     const { activity, listenerName: listener, localAddress, localPort } = connection;
     if (
       listener === IN_PROCESS_LISTENER ||
@@ -137,12 +134,9 @@ export class BootstrapObserver implements Observer {
       firstMs: nowMs,
       lastMs: nowMs,
       count: 0,
-      burstMs: nowMs,
       isTrying: false,
     };
-    if (nowMs - series.lastMs > BURST_PAUSE_MS_MAX) series.burstMs = nowMs;
-    series.isTrying ||=
-      header.apiKey !== METADATA_KEY || (asksToCreate && nowMs - series.burstMs >= REDIRECTED_MS);
+    series.isTrying ||= header.apiKey !== METADATA_KEY;
     series.count++;
     series.lastMs = nowMs;
     remember(this.#redirected, key, series);
@@ -191,7 +185,7 @@ export class BootstrapObserver implements Observer {
                 isNote: !isTrying,
                 subject: { type: 'listener', name: listener },
                 request: 'Metadata',
-                cause: `The client connected to ${used} and was told to use the advertised address ${advertised}. Since then it has only asked for metadata, so it probably cannot reach that address.`,
+                cause: `The client connected to ${used} and was told to use the advertised address ${advertised}. Since then it has only asked for metadata, so it probably cannot reach that address${isTrying ? '' : ', unless it is a health check'}.`,
                 remedy: `Set advertised.listeners for ${listener} to a host and port that the client can reach. Clients inside and outside a container network need a listener each.`,
                 audience: 'operators',
               },

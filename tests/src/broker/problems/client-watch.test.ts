@@ -30,9 +30,9 @@ async function repeat(count: number, action: () => Promise<unknown>): Promise<vo
   for (let left = count; left > 0; left--) await action().then(() => pass(1_000));
 }
 
-test('a client that gets no further than the metadata has a problem, until a client at its address does', async () => {
+test('a client that gets no further than finding its coordinator has a problem, until a client at its address does', async () => {
   broker = await startSimulatedBroker({ 'advertised.listeners': 'PLAINTEXT://kafka:19092' });
-  await repeat(5, () => lookUp('t'));
+  await repeat(5, () => lookUp('t').then(() => send(10, 3, { key: 'g', keyType: 0 })));
   expect(texts()).toEqual([
     expect.stringMatching(/^advertised-address-unreachable: .*127.0.0.1:9092 .* kafka:19092/),
   ]);
@@ -44,22 +44,20 @@ test('a client that gets no further than the metadata has a problem, until a cli
   expect(texts()).toEqual([]);
 });
 
-test('a health check behind a published port is only a note', async () => {
-  broker = await startSimulatedBroker({ 'advertised.listeners': 'PLAINTEXT://localhost:19092' });
-  await repeat(5, () => lookUp('t').then(() => pass(4_000)));
-  expect([severities(), broker.lines]).toEqual([['note'], []]);
-});
-
-test.each([1, 12])(
-  'a frequent health check with version %i of Metadata is only a note there',
-  async (version) => {
+test.each([1, 12].flatMap((version) => [1_000, 3_000, 5_000].map((intervalMs) => ({ version, intervalMs }))))(
+  'a health check behind a published port is only a note: Metadata v$version every $intervalMs ms',
+  async ({ intervalMs, version }) => {
     broker = await startSimulatedBroker({ 'advertised.listeners': 'PLAINTEXT://localhost:19092' });
     await createTopic(broker, 't');
-    await broker.reconnect('192.0.2.7');
-    await repeat(12, () =>
-      send(3, version, { topics: [{ name: 't' }], allowAutoTopicCreation: version < 4 }),
-    );
-    expect([severities(), broker.lines]).toEqual([['note'], []]);
+    for (const allowAutoTopicCreation of [version < 4, true]) {
+      await broker.reconnect('192.0.2.7');
+      await repeat(10, () =>
+        send(3, version, { topics: [{ name: 't' }], allowAutoTopicCreation }).then(() =>
+          pass(intervalMs - 1_000),
+        ),
+      );
+      expect([severities(), broker.lines]).toEqual([['note'], []]);
+    }
   },
 );
 
