@@ -74,7 +74,16 @@ export const DescribeLogDirsResponse = message({
       11_001,
       since(
         2,
-        array(struct({ topic: string, partition: int32, effect: string, reason: string, message: string })),
+        array(
+          struct({
+            topic: string,
+            partition: int32,
+            effect: string,
+            reason: string,
+            message: string,
+            awaitsLostDisk: tagged(0, withDefault(bool, false)),
+          }),
+        ),
       ),
     ),
   },

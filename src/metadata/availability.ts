@@ -29,6 +29,8 @@ export interface Diagnosis {
     | 'shared-rack';
   /** Human-readable. */
   readonly message: string;
+  /** It has no leader and an empty replica, so only a lost disk may have its records. */
+  readonly awaitsLostDisk?: boolean;
 }
 
 export interface PartitionProblem extends Diagnosis {
@@ -47,10 +49,6 @@ export const faultTexts: Readonly<Record<ReplicaFault | 'down', string>> = {
   empty: 'has an empty replica',
 };
 
-/** Reads the message, because the problems that brokers report have no other field for the faults of replicas. */
-export const awaitsLostDisk = ({ message, reason }: Diagnosis): boolean =>
-  reason === 'no-leader' && message.includes(faultTexts.empty);
-
 /** null for a healthy partition. One copy is a problem only where there are several brokers. */
 export function diagnose(state: PartitionState, brokerCount: number, racks?: Racks): Diagnosis | null {
   const { faultOf, inSyncReplicas, leaderId, permitHolder, replicas } = state;
@@ -60,7 +58,10 @@ export function diagnose(state: PartitionState, brokerCount: number, racks?: Rac
   };
   if (leaderId < 0) {
     const only = permitHolder < 0 ? '' : `, and only broker ${permitHolder} may lead`;
-    return result('no-writes', 'no-leader', `no leader${only}`);
+    const diagnosis = result('no-writes', 'no-leader', `no leader${only}`);
+    return replicas.some((id) => faultOf(id) === 'empty')
+      ? { ...diagnosis, awaitsLostDisk: true }
+      : diagnosis;
   }
   const sound = replicas.filter((id) => faultOf(id) === null);
   // An empty replica of a partition that has a leader is merely catching up.

@@ -64,7 +64,19 @@ export type Abort =
 export const abortReason = (abort: Abort): string =>
   abort.reason === 'timeout' ? `was open for more than ${abort.timeoutMs} ms` : 'was open at a reset';
 
+/** Records were deleted. */
+export interface Deletion {
+  readonly type: 'deletion';
+  /** Such as `time` or `request`. null if a broker of release 0.7.0 has reported the deletion. */
+  readonly rule: string | null;
+  /** The first few in which a group had not read the records. */
+  readonly unreadPartitions?: readonly number[];
+}
+
 export type EventCause =
+  | Deletion
+  /** Records were past their retention when they arrived. */
+  | { readonly type: 'expired-on-arrival' }
   | (Closure & { readonly type: 'closure'; readonly address: string })
   | Departure
   | Denial

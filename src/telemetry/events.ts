@@ -102,14 +102,20 @@ const FAILURES: readonly EventKind[] = [
   'authentication-failed',
 ];
 
-/** The part of a message that stays the same when its event is repeated. */
-function constantPartOf({ cause, kind }: EventSubject, message: string): string {
-  // A client that tries again comes from another port.
-  if (cause?.type === 'closure') return `${cause.address} ${cause.reason}`;
-  const heading = message.split(':', 1)[0]!;
-  // Each leader reports its own partitions, and a merged event keeps only the last message.
-  if (kind === 'retention') return [heading, ...(message.match(/of partition \d+/g) ?? [])].join();
-  return kind === 'records-deleted' ? heading : message;
+/** What stays the same when an event is repeated. */
+function constantPartOf({ cause }: EventSubject, message: string): string {
+  switch (cause?.type) {
+    // A client that tries again comes from another port.
+    case 'closure':
+      return `${cause.address} ${cause.reason}`;
+    // Each leader reports its own partitions, and a merged event keeps only the last message.
+    case 'deletion':
+      return `${cause.rule} ${cause.unreadPartitions}`;
+    case 'expired-on-arrival':
+      return cause.type;
+    default:
+      return message;
+  }
 }
 
 /** What a client has chosen, beyond the names that the event has itself. */

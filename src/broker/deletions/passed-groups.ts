@@ -5,13 +5,13 @@ import type { TopicOffsets } from '../../coordinator/group/offset-store';
 import type { SharePartitionId } from '../../coordinator/share-state/types';
 import { type EventLogger, logEvent } from '../../telemetry/events';
 import type { Observation } from '../problems/observer';
-import { type OffsetRange, rangesText } from './trace';
+import { type DeletedOffsets, type OffsetRange, PARTITIONS_NAMED_MAX, rangesText } from './trace';
 
 /** The offsets that a leader has deleted from one topic, and why. The receiver warns of its groups that had not read them. */
 const recordsDeletedNotice = peerNotice({
   name: 'records-deleted',
   since: '0.6.0',
-  body: json<{ readonly topicId: string; readonly cause: string; readonly ranges: readonly OffsetRange[] }>(),
+  body: json<DeletedOffsets>(),
 });
 
 /** For one deletion. Many abandoned groups would otherwise flood the log. */
@@ -34,21 +34,19 @@ export interface PassedGroupsOptions {
 
 export class PassedGroups {
   constructor(private readonly options: PassedGroupsOptions) {
-    recordsDeletedNotice.handle(options.peers, ({ cause, ranges, topicId }) =>
-      this.#check(topicId, cause, ranges),
-    );
+    recordsDeletedNotice.handle(options.peers, (deleted) => this.#check(deleted));
   }
 
-  onDeleted(topicId: string, cause: string, ranges: readonly OffsetRange[]): void {
-    this.#check(topicId, cause, ranges);
+  onDeleted(deleted: DeletedOffsets): void {
+    this.#check(deleted);
     const { peers } = this.options;
     if (peers === null) return;
-    const send = recordsDeletedNotice.prepare(peers, { topicId, cause, ranges });
+    const send = recordsDeletedNotice.prepare(peers, deleted);
     for (const { identity } of peers.peers()) send(identity.nodeId);
   }
 
   /** A group that was already behind the start has had its warning. */
-  #check(topicId: string, cause: string, ranges: readonly OffsetRange[]): void {
+  #check({ cause, ranges, rule, topicId }: DeletedOffsets): void {
     const topic = this.options.topicNameOf(topicId);
     if (topic === undefined) return;
     let count = 0;
@@ -62,10 +60,20 @@ export class PassedGroups {
         ? `share group ${group} had not acknowledged: ${rangesText(unread)}. It continues with the records that remain.`
         : `group ${group} had not committed: ${rangesText(unread)}. Its consumers continue where their auto.offset.reset says.`;
       const message = `${cause} deleted records of topic ${topic} that ${loss}`;
+      const unreadPartitions = unread.map(([partition]) => partition).sort((left, right) => left - right);
       logEvent(
         this.options.logger,
         ++count > GROUPS_LOGGED_MAX ? 'debug' : 'warn',
-        { kind: 'retention', topic, group },
+        {
+          kind: 'retention',
+          topic,
+          group,
+          cause: {
+            type: 'deletion',
+            rule: rule ?? null,
+            unreadPartitions: unreadPartitions.slice(0, PARTITIONS_NAMED_MAX),
+          },
+        },
         message,
         { problem: 'unread-records-deleted' },
       );

@@ -15,21 +15,32 @@ import type { Observation } from '../problems/observer';
 /** Offsets of one partition. The end is exclusive. */
 export type OffsetRange = readonly [partition: number, startOffset: number, endOffset: number];
 
+/** What a leader has deleted from one topic. */
+export interface DeletedOffsets {
+  readonly topicId: string;
+  /** Release 0.7.0 does not send it. */
+  readonly rule?: DeletionRule;
+  /** The rule, as the subject of a sentence. */
+  readonly cause: string;
+  readonly ranges: readonly OffsetRange[];
+}
+
 export interface DeletionTraceOptions {
   readonly host: Pick<Host, 'endOfTurn' | 'monotonic'>;
   readonly logger: EventLogger;
   onProblem(observation: Observation): void;
   /** Gets the offsets that a consumer should have read, once for each topic, rule and turn. */
-  onDeleted(topicId: string, cause: string, ranges: readonly OffsetRange[]): void;
+  onDeleted(deleted: DeletedOffsets): void;
 }
 
 const QUIET_MS = 3_600_000;
-const PARTITIONS_NAMED_MAX = 3;
+export const PARTITIONS_NAMED_MAX = 3;
 
 /** What one rule has deleted from one topic since the last quiet period ended. */
 interface Deletions {
   readonly topic: string;
   readonly topicId: string;
+  readonly rule: DeletionRule;
   cause: string;
   readonly ranges: Map<number, OffsetRange>;
   /** -1: the records have no timestamps. */
@@ -62,6 +73,7 @@ export class DeletionTrace {
     const deletions: Deletions = this.#deletions.get(key) ?? {
       topic,
       topicId,
+      rule,
       cause: '',
       ranges: new Map(),
       newestTimestamp: -1,
@@ -101,7 +113,12 @@ export class DeletionTrace {
     logEvent(
       this.#options.logger,
       'warn',
-      { kind: 'retention', topic, ...(clientId === null ? {} : { clientId }) },
+      {
+        kind: 'retention',
+        topic,
+        cause: { type: 'expired-on-arrival' },
+        ...(clientId === null ? {} : { clientId }),
+      },
       `${cause} ${remedy}`,
       { problem: 'expired-on-arrival' },
     );
@@ -129,12 +146,17 @@ export class DeletionTrace {
 
   #report(deletions: Deletions): void {
     if (this.#isClosed) return;
-    const { cause, logged, topic, topicId, unreported } = deletions;
+    const { cause, logged, rule, topic, topicId, unreported } = deletions;
     const level = logged === 'nothing' ? 'info' : 'debug';
-    logEvent(this.#options.logger, level, { kind: 'records-deleted', topic }, messageOf(deletions));
+    logEvent(
+      this.#options.logger,
+      level,
+      { kind: 'records-deleted', topic, cause: { type: 'deletion', rule } },
+      messageOf(deletions),
+    );
     deletions.logged = logged === 'nothing' ? 'all' : 'part';
     deletions.unreported = [];
-    this.#options.onDeleted(topicId, cause, unreported);
+    this.#options.onDeleted({ topicId, rule, cause, ranges: unreported });
   }
 }
 
@@ -165,7 +187,6 @@ export function rangesText(ranges: readonly OffsetRange[]): string {
   return named.join(', ') + (otherCount > 0 ? `, and ${counted(otherCount, 'more partition')}` : '');
 }
 
-/** Events of this kind are merged if they agree up to the colon. */
 function messageOf({ cause, isExact, newestTimestamp, ranges, topic }: Deletions): string {
   const newest = isExact ? 'The newest had the timestamp' : 'None had a timestamp after';
   const time = newestTimestamp < 0 ? '' : ` ${newest} ${timeText(newestTimestamp)}.`;

@@ -6,7 +6,7 @@ import { requestReport } from '../../client/admin/reports';
 import { pause } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
-import { awaitsLostDisk, type PartitionProblem } from '../../metadata/availability';
+import type { PartitionProblem } from '../../metadata/availability';
 import { Racks } from '../../metadata/racks';
 import type { StrayLog } from '../../metadata/strays';
 import { counted } from '../../text/counted';
@@ -57,7 +57,7 @@ async function showProblems({ line, table }: Session, problems: readonly Partiti
   if (problems.length > 0) await table(['TOPIC', 'PARTITIONS', 'PROBLEM', 'REASON'], problemRows(problems));
   if (problems.some(({ reason }) => reason === 'shared-rack'))
     await line('To spread the replicas over the racks, run: pyralog cluster balance');
-  if (problems.some(awaitsLostDisk))
+  if (problems.some(({ awaitsLostDisk }) => awaitsLostDisk))
     await line(
       'If a broker with an empty replica has lost its disk for good, give up the records that only that disk had: pyralog cluster abandon TOPIC --partitions PARTITIONS',
     );

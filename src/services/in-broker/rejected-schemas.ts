@@ -2,6 +2,7 @@
 import { type EventLogger, logEvent } from '../../telemetry/events';
 import { remedyWith } from '../../telemetry/problem';
 import type { ProblemLog } from '../../telemetry/problem-log';
+import { IncompatibleSchemaError } from '../registry/compatibility';
 import type { OnRejected } from '../registry/schemas';
 import { topicOfSubject } from './subject-access';
 
@@ -15,11 +16,11 @@ export interface SchemaClient {
   readonly agent?: string | undefined;
 }
 
-/** The rules that an error names, with the first description; or else its message. */
-function reasonOf({ message }: Error): string {
-  const rules = new Set([...message.matchAll(/errorType:'(\w+)/g)].map(([, rule]) => rule));
-  const description = /description:'(.*?)', additionalInfo/s.exec(message)?.[1];
-  return rules.size === 0 ? message : `it breaks ${[...rules].slice(0, 5).join(', ')}: ${description ?? ''}`;
+/** The rules that a schema breaks, with the first description; or else its message. */
+function reasonOf(error: Error): string {
+  const broken = error instanceof IncompatibleSchemaError ? error.broken : [];
+  const rules = [...new Set(broken.map(({ rule }) => rule))].slice(0, 5);
+  return rules.length === 0 ? error.message : `it breaks ${rules.join(', ')}: ${broken[0]!.message}`;
 }
 
 /** @param problems  Of the broker, if the registry runs in one. */

@@ -5,6 +5,7 @@ import type { Candidate } from './matching';
 import type { RegistrySettings } from './settings';
 import { resolveSource } from './sources';
 import { propertyOf } from './state/content';
+import { RegistryError, RegistryErrorCode } from './state/errors';
 import { isObject } from './state/fields';
 import type { SchemaContent, SubjectConfig, SubjectVersion } from './state/types';
 import type { RegistryView } from './state/view';
@@ -21,19 +22,42 @@ export interface Comparison {
   readonly previous: readonly SubjectVersion[];
 }
 
-/** Returns the reasons, in the layout that Confluent's clients show; none if the schema is compatible. */
+/** Both are empty if the schema is compatible. */
+export interface Incompatibilities {
+  /** All reasons, in the layout that Confluent's clients show. */
+  readonly messages: string[];
+  /** Those that the comparison of the schemas has found. */
+  readonly broken: readonly Incompatibility[];
+}
+
+const COMPATIBLE = { messages: [], broken: [] };
+
+export class IncompatibleSchemaError extends RegistryError {
+  readonly broken: readonly Incompatibility[];
+
+  constructor(subject: string, { broken, messages }: Incompatibilities) {
+    // Users' tests match Confluent's wording.
+    super(
+      RegistryErrorCode.INCOMPATIBLE_SCHEMA,
+      `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${messages.join(', ')}]`,
+    );
+    this.broken = broken;
+  }
+}
+
 export async function findIncompatibilities(
   state: RegistryView,
   work: Work,
   comparison: Comparison,
-): Promise<string[]> {
+): Promise<Incompatibilities> {
   const { candidate, config, settings, previous } = comparison;
   const level = config.compatibilityLevel ?? settings.compatibilityLevel;
   const validateFields = config.validateFields ?? false;
   const messages = validateFields ? checkReservedFields(candidate.content, previous.at(-1)?.schema) : [];
-  if (level !== 'NONE') messages.push(...(await compare(state, work, comparison, level)));
+  const compared = level === 'NONE' ? COMPATIBLE : await compare(state, work, comparison, level);
+  messages.push(...compared.messages);
   if (messages.length > 0) messages.push(`{validateFields: '${validateFields}', compatibility: '${level}'}`);
-  return messages;
+  return { messages, broken: compared.broken };
 }
 
 async function compare(
@@ -41,7 +65,7 @@ async function compare(
   work: Work,
   comparison: Comparison,
   level: string,
-): Promise<string[]> {
+): Promise<Incompatibilities> {
   const { candidate, config, settings, previous } = comparison;
   const type = candidate.content.schemaType;
   const groupOf = ({ metadata }: SchemaContent) =>
@@ -51,10 +75,11 @@ async function compare(
   for (const old of versions) {
     if (old.schema.schemaType !== type) {
       const message = `The new schema is of type ${type}, the old one of type ${old.schema.schemaType}`;
-      return [describe({ rule: 'SCHEMA_TYPE_CHANGED', path: '/', message }, null), ...quote(old)];
+      const change = { rule: 'SCHEMA_TYPE_CHANGED', path: '/', message };
+      return { messages: [describe(change, null), ...quote(old)], broken: [change] };
     }
   }
-  if (versions.length === 0) return [];
+  if (versions.length === 0) return COMPATIBLE;
   const check = {
     previous: versions.map(({ schema }) => resolveSource(state, schema.context, schema)),
     isBackward: !level.startsWith('FORWARD'),
@@ -70,14 +95,16 @@ async function compare(
     digestStyles: [],
     check,
   });
-  if (conflict === null) return [];
-  const misreads = [...conflict.forward, ...conflict.backward].some(({ rule }) => MISREADING_RULES.has(rule));
-  return [
+  if (conflict === null) return COMPATIBLE;
+  const broken = [...conflict.forward, ...conflict.backward];
+  const misreads = broken.some(({ rule }) => MISREADING_RULES.has(rule));
+  const messages = [
     ...conflict.forward.map((each) => describe(each, 'the old schema is the reader')),
     ...conflict.backward.map((each) => describe(each, 'the new schema is the reader')),
     ...(misreads ? [adviceFor(versions[0]!.subject, level)] : []),
     ...quote(versions[conflict.index]!),
   ];
+  return { messages, broken };
 }
 
 /** Other registries accept such a change, so the rejection may come as a surprise. */

@@ -1,6 +1,6 @@
 /** The steps of a look-up and of a registration that come before the write. */
 import { isOversized } from '../../schema/text-size';
-import { findIncompatibilities } from './compatibility';
+import { findIncompatibilities, type Incompatibilities, IncompatibleSchemaError } from './compatibility';
 import { type Candidate, findExact, type Matcher, prepare } from './matching';
 import type { RegisterOptions, SchemaInput } from './schemas';
 import type { RegistrySettings } from './settings';
@@ -16,7 +16,7 @@ import {
   versionProperty,
   withVersionProperty,
 } from './state/content';
-import { invalidSchema, RegistryError, RegistryErrorCode } from './state/errors';
+import { invalidSchema } from './state/errors';
 import { contextOf } from './state/names';
 import { basisOf, nextVersion, RECORD_SIZE_BYTES_MAX, schemaTooLarge } from './state/register';
 import { checkRegisterMode, configInScope, isImportMode, modeInScope } from './state/scopes';
@@ -89,7 +89,7 @@ export class Submission {
 
   async test(previous: readonly SubjectVersion[]): Promise<string[]> {
     if (isEmpty(this.#content)) throw invalidSchema('the schema is empty');
-    return this.#check(await this.#prepare(this.#content, this.#validatesNew), previous);
+    return (await this.#check(await this.#prepare(this.#content, this.#validatesNew), previous)).messages;
   }
 
   get #validatesNew(): boolean {
@@ -132,12 +132,8 @@ export class Submission {
       );
       if (found !== null) return { existing: found.version };
     }
-    const messages = isImport ? [] : await this.#check(candidate, this.#live);
-    if (messages.length > 0) {
-      // Users' tests match Confluent's wording.
-      const message = `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${messages.join(', ')}]`;
-      throw new RegistryError(RegistryErrorCode.INCOMPATIBLE_SCHEMA, message);
-    }
+    const found = isImport ? null : await this.#check(candidate, this.#live);
+    if (found?.messages.length) throw new IncompatibleSchemaError(subject, found);
     if (!isImport && version > 0 && version !== next)
       throw invalidSchema(`version ${version} is not the subject's next version, ${next}`);
     const command: RegisterCommand = {
@@ -224,7 +220,7 @@ export class Submission {
     return version && { version, isExact: false };
   }
 
-  #check(candidate: Candidate, previous: readonly SubjectVersion[]): Promise<string[]> {
+  #check(candidate: Candidate, previous: readonly SubjectVersion[]): Promise<Incompatibilities> {
     const { state, work, settings } = this.services;
     return findIncompatibilities(state, work, { candidate, config: this.#config, settings, previous });
   }

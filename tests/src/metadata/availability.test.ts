@@ -62,6 +62,14 @@ test.each<[string | null, Case]>([
   expect(describeCase(state)).toBe(expected);
 });
 
+test.each([
+  ['empty', true],
+  ['down', undefined],
+] as const)('a partition without a leader whose replica is %s awaits a lost disk: %s', (fault, awaits) => {
+  const state = { replicas: [1], leaderId: -1, inSyncReplicas: [], minInSyncCount: 1, permitHolder: -1 };
+  expect(diagnose({ ...state, faultOf: () => fault }, 3)!.awaitsLostDisk).toBe(awaits);
+});
+
 test('one replica is no problem on a lone broker', () => {
   expect(describeCase({ replicas: [1] }, 1)).toBeNull();
 });

@@ -535,7 +535,7 @@ export interface BrokerEvent {
   cause?:
     | { type: 'denial'; operation: string; resourceType: string; name: string; host: string }
     | { type: 'generation'; memberCount: number }
-    | { type: 'closure' | 'departure' | 'abort' | 'http-login' };
+    | { type: 'closure' | 'departure' | 'abort' | 'http-login' | 'deletion' | 'expired-on-arrival' };
 }
 
 export interface EventFilter {
