@@ -20,6 +20,10 @@ export interface Result {
   readonly error: ResponseError | null;
 }
 
+/** The response to DeleteRecords has no message. */
+const ONLY_COMPACTED =
+  'a topic that is only compacted cannot be trimmed. Delete its keys with tombstones, or delete the topic. With cleanup.policy=compact,delete it can be trimmed, but retention then deletes its old records too';
+
 function resultOf(name: string, about: string, errorCode: number, message: string | null = null): Result {
   return { name, error: errorCode === ErrorCode.NONE ? null : new ResponseError(errorCode, about, message) };
 }
@@ -189,7 +193,12 @@ export async function deleteRecords(
       const offset =
         errorCode === ErrorCode.OFFSET_OUT_OF_RANGE ? `, offset ${offsets.get(partitionIndex)}` : '';
       const about = `Topic ${topic.name}, partition ${partitionIndex}${offset}`;
-      const { error } = resultOf('', about, errorCode);
+      const { error } = resultOf(
+        '',
+        about,
+        errorCode,
+        errorCode === ErrorCode.POLICY_VIOLATION ? ONLY_COMPACTED : null,
+      );
       trimmed.push({ partition: partitionIndex, startOffset: lowWatermark, error });
     }
   }
