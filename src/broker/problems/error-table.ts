@@ -44,8 +44,14 @@ const LASTING: readonly ErrorName[] = ['CORRUPT_MESSAGE', 'THROTTLING_QUOTA_EXCE
 const NORMAL_CODES: readonly number[] = NORMAL.map((name) => ErrorCode[name]);
 
 export function isNormal(errorCode: number, request: unknown): boolean {
+  const { allowReplicationFactorChange, memberEpoch } = (request ?? {}) as {
+    allowReplicationFactorChange?: boolean;
+    memberEpoch?: number;
+  };
+  // The client has asked for this check, because the controller may add replicas while the client plans its moves.
+  if (errorCode === ErrorCode.INVALID_REPLICATION_FACTOR) return allowReplicationFactorChange === false;
   // A request to join creates a missing group, so the group exists and has another type.
-  const isJoin = (request as { memberEpoch?: number } | null)?.memberEpoch === 0;
+  const isJoin = memberEpoch === 0;
   return NORMAL_CODES.includes(errorCode) && !(isJoin && errorCode === ErrorCode.GROUP_ID_NOT_FOUND);
 }
 

@@ -10,7 +10,7 @@ import {
   SaslHandshakeRequest,
 } from '../../../../protocol';
 import { CompressionCode, stampCrc } from '../../../../protocol/batch';
-import { rowOf } from '../../../../src/broker/problems/error-table';
+import { isNormal, rowOf } from '../../../../src/broker/problems/error-table';
 import { FailureFinder } from '../../../../src/broker/problems/failures';
 import { problemLines } from '../../../../src/client/status/problem-lines';
 import type { RequestContext } from '../../../../src/handlers/handler';
@@ -42,6 +42,11 @@ async function reportOf(ask: Ask, query = {}): Promise<Problem[]> {
   return JSON.parse((response as { report: Buffer }).report.toString());
 }
 const groupSettings = { 'group.initial.rebalance.delay.ms': '0' };
+
+test('a move that is refused because it asked to keep the replication factor is no problem', () => {
+  const requests = [{ allowReplicationFactorChange: false }, { topics: [] }];
+  expect(requests.map((one) => isNormal(ErrorCode.INVALID_REPLICATION_FACTOR, one))).toEqual([true, false]);
+});
 
 test('a single look-up of a missing topic is a note, which is neither logged nor reported unasked', async () => {
   const started = await startWithAuthorizer();
