@@ -20,6 +20,7 @@ import { type BucketArguments, isBucketAddress, withBucket, withBucketOptions } 
 import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError, jsonText, tableText, tell, write } from './output';
 import { CONSUMERS_NOTICE, nodeIdsOf, telling, warn } from './rescue';
+import { writeSourcesNotice } from './restored-sources';
 import {
   defaultBootstrap,
   inSession,
@@ -269,6 +270,9 @@ export const runRestore = (argv: RestoreArguments): Promise<void> =>
     }
     await write(CONSUMERS_NOTICE);
     tellProblems(restored, 'restored');
+    await writeSourcesNotice(
+      layout?.nodeIds.flatMap((id) => directoryOf(id, dir, layout, options) ?? []) ?? [dir],
+    );
   });
 
 async function restoreFromBucket(

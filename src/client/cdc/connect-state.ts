@@ -146,6 +146,11 @@ export function configsIn({ values }: LatestValues): Map<string, Record<string, 
   return configs;
 }
 
+export function kindOf(config: Settings): 'source' | 'sink' {
+  const isSource = /SourceConnector$|\bMirror\w+$/.test(config['connector.class']?.slice(-100) ?? '');
+  return !isSource && (config.topics || config['topics.regex']) ? 'sink' : 'source';
+}
+
 /** Both as JSON, such as `{"server":"shop"}` and `{"lsn":24023128}`. */
 export interface SourcePosition {
   readonly partition: string;
@@ -173,6 +178,8 @@ export function rootCauseOf(trace: string): string {
   const cause = trace.slice(start < 0 ? 0 : start + '\nCaused by: '.length).split(/\n[ \t]{1,16}at /, 1)[0]!;
   const line = cause
     .replace(/^[\w.]+\.(?=[A-Z])/, '')
+    // A registry ends its rejection with the whole old schema, which would displace the reason.
+    .replace(/, \{oldSchema: .*/s, ']')
     .replace(/\s+/g, ' ')
     .trim();
   return line.length > 600 ? `${line.slice(0, 200)} … ${line.slice(-400)}` : line;

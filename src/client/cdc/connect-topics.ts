@@ -163,9 +163,13 @@ async function roleOf(cluster: Cluster, logs: readonly LogRange[]): Promise<Role
   let result: Role | null | undefined;
   const filled = logs.filter(({ endOffset, startOffset }) => startOffset < endOffset);
   await readRanges(cluster, filled, { fetchBytes: 16 * 1024, sizeBytesMax: 4096 }, ({ key, value }) => {
-    if (value === null || result) return;
-    const [keyText, valueText] = [key?.toString('utf8', 0, 1024) ?? '', value.toString('utf8', 0, 1 << 20)];
-    result = RECORDS.find(([, keys, values]) => keys.test(keyText) && values.test(valueText))?.[0] ?? null;
+    if (value !== null && !result) result = roleOfRecord(key, value);
   });
   return result;
+}
+
+/** null for a record that Connect has not written. */
+export function roleOfRecord(key: Buffer | null, value: Buffer): Role | null {
+  const [keyText, valueText] = [key?.toString('utf8', 0, 1024) ?? '', value.toString('utf8', 0, 1 << 20)];
+  return RECORDS.find(([, keys, values]) => keys.test(keyText) && values.test(valueText))?.[0] ?? null;
 }

@@ -14,6 +14,7 @@ import {
   type Connector,
   type ConnectorStatus,
   configsIn,
+  kindOf,
   LatestValues,
   positionsIn,
   type RunState,
@@ -235,8 +236,7 @@ function connectorOf(
   const tasks = [...status.tasks]
     .sort(([left], [right]) => left - right)
     .map(([id, run]) => ({ id, ...shown(run) }));
-  const isSource = /SourceConnector$|\bMirror\w+$/.test(config?.['connector.class']?.slice(-100) ?? '');
-  const kind = config && (!isSource && (config.topics || config['topics.regex']) ? 'sink' : 'source');
+  const kind = config && kindOf(config);
   const failure = failureOf(own, tasks);
   return {
     name,

@@ -6,6 +6,11 @@ import { readConnect } from '../cdc/connectors';
 import type { Check, Finding } from './check';
 import { checkConnectorTopics } from './connector-topics';
 
+/** Debezium's words when the database's log no longer reaches back to the connector's position. */
+const LOST_POSITION = 'no longer available on the server';
+const LOST_POSITION_REMEDY =
+  'The database has discarded changes that the connector has not read, so a restart does not help. Take a new snapshot into new topics, as docs/operate/cdc-restore.md describes.';
+
 const ended = (text: string): string => text.replace(/(?<![.?!])$/, '.');
 
 function* findingsOf({ failure, name, state, warning }: Connector): Generator<Finding> {
@@ -23,6 +28,7 @@ function* findingsOf({ failure, name, state, warning }: Connector): Generator<Fi
         restart,
       ),
       commands: [explain, restart],
+      ...(failure.includes(LOST_POSITION) && { remedy: LOST_POSITION_REMEDY, commands: [] }),
     };
   else if (state === 'PAUSED' || state === 'STOPPED')
     yield {

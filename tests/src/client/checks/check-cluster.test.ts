@@ -60,6 +60,25 @@ test.each([
   });
 });
 
+test('a rejected schema keeps its reason, and not the old schema that follows it', async () => {
+  await startConnect();
+  const details = `[{errorType:'TYPE_MISMATCH'}, {oldSchemaVersion: 1}, {oldSchema: '${'x'.repeat(2_000)}'}]`;
+  await putStatus('connector-c', 'FAILED', `io.Rejected: details: ${details}\n\tat a.B(B.java)`);
+  expect((await check()).problems[0]!.cause).toMatch(/'TYPE_MISMATCH'}, {oldSchemaVersion: 1}]\.$/);
+});
+
+test.each([
+  ['Connection refused', /pyralog connector restart c$/],
+  [
+    'The connector is trying to read change stream, but this is no longer available on the server',
+    /new snapshot/,
+  ],
+])('the remedy for the failure "%s" matches %s', async (message, remedy) => {
+  await startConnect();
+  await putStatus('connector-c', 'FAILED', `io.Failure: ${message}`);
+  expect((await check()).problems[0]!.remedy).toMatch(remedy);
+});
+
 test.each([500, 5_000, 30_000])('a cause of %i characters keeps both of its ends', async (length) => {
   await startConnect();
   await putStatus(

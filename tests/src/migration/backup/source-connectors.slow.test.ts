@@ -1,0 +1,55 @@
+import { requestProducerId } from '../../../../src/client/produce/send-batch';
+import { useSites } from '../../../support/backup-sites';
+import { SequencedProducer } from '../../../support/surviving-clients';
+
+const { run, start } = useSites();
+
+const config = (properties: object): string => JSON.stringify({ properties });
+const SOURCE = config({ 'connector.class': 'io.debezium.connector.postgresql.PostgresConnector' });
+
+async function startWith(topics: Record<string, readonly (readonly [string, string | null])[]>) {
+  const site = await start('data');
+  const producer = new SequencedProducer(await requestProducerId(site.cluster));
+  for (const [topic, records] of Object.entries(topics)) {
+    await site.create(topic, 1, 1, 'compact');
+    for (const [key, value] of records)
+      await producer.send(site.cluster, { topic, partition: 0 }, key, value);
+  }
+  return site;
+}
+
+test.each([
+  ['a cluster', (address: string) => `backup @backup -b ${address}`, ''],
+  ['a cluster onto three nodes', (address: string) => `backup @backup -b ${address}`, ' --nodes 3'],
+  ['a data directory', () => 'backup @data @backup', ''],
+])('the restore of %s names the source connectors and the next step', async (_, backUp, options) => {
+  const { address } = await startWith({
+    'any-name': [
+      ['connector-older', null],
+      ['session-key', '{"key":"secret"}'],
+      ['connector-shop', SOURCE],
+      ['connector-deleted', SOURCE],
+      ['connector-sink', config({ 'connector.class': 'JdbcSinkConnector', topics: 'orders' })],
+      ['connector-my shop', SOURCE],
+      ['connector-deleted', null],
+    ],
+  });
+  await run(backUp(address));
+  const output = await run(`restore @backup @restored${options}`);
+  expect(output).toContain('source connectors went back: my shop, shop\n');
+  expect(output.match(/pyralog connector .*/g)).toEqual([
+    "pyralog connector pause 'my shop'",
+    'pyralog connector pause shop',
+  ]);
+});
+
+test("a topic that is not Connect's has no connectors", async () => {
+  const { address } = await startWith({
+    parts: [
+      ['screw', '{}'],
+      ['connector-usb', SOURCE],
+    ],
+  });
+  await run(`backup @backup -b ${address}`);
+  expect(await run('restore @backup @restored')).not.toContain('connector');
+});
