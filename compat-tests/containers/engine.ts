@@ -14,12 +14,12 @@ export const composeArgs = (): readonly [string, ...string[]] =>
   isInstalled('docker-compose') ? ['docker-compose'] : ['docker', 'compose'];
 
 /** Builds the image as README.md says. Where the registries have certificates of their own, the build gets them. */
-export async function buildImage(name = IMAGE, folder = '.'): Promise<void> {
+export async function buildImage(name = IMAGE, folder = '.', options: readonly string[] = []): Promise<void> {
   const certificates = process.env.NODE_EXTRA_CA_CERTS;
   const secret = certificates === undefined ? [] : ['--secret', `id=certificates,src=${certificates}`];
   // The format of Docker has health checks.
   const format = engine() === 'podman' ? ['--format', 'docker'] : [];
-  await container('build', ...format, ...secret, '-t', name, folder);
+  await container('build', ...format, ...secret, ...options, '-t', name, folder);
 }
 
 /** Runs a command of the engine; returns what it prints. */

@@ -4,12 +4,12 @@
  *
  * A comment such as `<!-- run: repeat numbers -->` before a block gives the modes of its commands.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 
 const MODES = [
   // The command keeps running in another terminal, until the next such command.
   'terminal',
-  // The command changes nothing, and is repeated until its output appears.
+  // The command changes nothing unless it succeeds, and is repeated until its output appears.
   'repeat',
   // The exit code is not 0.
   'fails',
@@ -34,6 +34,18 @@ export interface Outcome {
 /** A recipe is run like a tutorial. Both have a project in docs/examples. */
 export const pageOf = (name: string): string =>
   existsSync(`docs/recipes/${name}.md`) ? `docs/recipes/${name}.md` : `docs/start/${name}.md`;
+
+/** Pages that continue with the programs of a tutorial. Their commands run in this order, before its clean-up. */
+const SEQUELS: Readonly<Record<string, readonly string[]>> = {
+  debezium: ['docs/operate/cdc-restore.md', 'docs/operate/cdc-three-brokers.md'],
+};
+
+/** The page of a tutorial or a recipe, with its sequels. */
+export function textOf(name: string): string {
+  const sequels = (SEQUELS[name] ?? []).map((path) => readFileSync(path, 'utf8'));
+  const parts = readFileSync(pageOf(name), 'utf8').split(/^(?=## Clean up$)/m);
+  return [parts[0], ...sequels, ...parts.slice(1)].join('');
+}
 
 export function stepsOf(page: string): readonly Step[] {
   const blocks = page.matchAll(/^(?:<!-- run: ([^\n]*) -->\n)?```console\n(.*?)^```/gms);

@@ -3,10 +3,10 @@
  * their output with the page (page.ts has the notation). A page begins in an empty folder that has the clone as `pyralog`,
  * with the `pyralog` command on the PATH. It uses the ports that it names, and does not start if one of them is taken.
  *
- * Without Docker, `compose` and `redpanda` need `eval "$(compat-tests/containers/engine.sh --for-compose)"` first.
+ * Without Docker, `compose`, `debezium-compose` and `redpanda` need `eval "$(compat-tests/containers/engine.sh --for-compose)"` first.
  * VERBOSE=1 prints the output of every command.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { FAST_JVM, GROUP_FOLDER } from '../../src/testkits/java/build';
@@ -14,12 +14,13 @@ import { canConnect } from '../../tests/support/ports';
 import { waitUntil } from '../../tests/support/wait';
 import { condaProgram } from '../conda';
 import { checkHealthUntil, engine } from '../containers/engine';
+import { buildStandIns } from '../debezium-images/build';
 import { type ExpectedProblems, includeLog, recordKitLogs } from '../problems';
 import type { Report } from '../report';
 import { runSuites } from '../runner';
 import { cacheFolder, type Suite, sourceFolder } from '../suite';
 import { gradleOptions, gradleProgram } from '../testkit-java/gradle';
-import { isAsShown, pageOf, type Step, stepsOf } from './page';
+import { isAsShown, type Step, stepsOf, textOf } from './page';
 import { Shell } from './shell';
 
 interface Tutorial {
@@ -57,10 +58,12 @@ const TUTORIALS: readonly Tutorial[] = [
   { name: 'compose', programs: [engine()], ports: [29092], around: withContainers },
   {
     name: 'debezium',
-    programs: ['java', 'mvn', 'curl', 'pg_virtualenv', 'psql'],
-    ports: [9092, 9644, 8081, 8083],
+    programs: ['java', 'mvn', 'nginx', 'pg_virtualenv', 'psql'],
+    ports: [
+      8081, 8083, 8091, 8092, 8093, 8181, 9092, 9093, 9094, 9192, 9644, 9645, 9646, 9744, 19092, 19093, 19094,
+    ],
     shell: ['pg_virtualenv', '-t', '-o', 'wal_level=logical', 'bash'],
-    logCommand: 'cat broker.log fixture.log',
+    logCommand: 'cat broker*.log fixture.log',
     expectedProblems: { 'schema-rejected': 'the page changes a table incompatibly' },
   },
   {
@@ -74,6 +77,12 @@ const TUTORIALS: readonly Tutorial[] = [
     programs: ['java', 'jar', 'mvn', 'micromamba'],
     around: withGradle,
     logCommand: 'gradle cleanTest test',
+  },
+  {
+    name: 'debezium-compose',
+    programs: [engine(), 'java', 'mvn'],
+    ports: [9092, 8081, 8083],
+    around: withStandIns,
   },
   {
     name: 'redpanda',
@@ -120,6 +129,15 @@ async function withContainers(shell: Shell, runSteps: () => Promise<void>): Prom
   await shell.run('docker compose --file compose.yaml down --volumes');
 }
 
+/** The page's file keeps the names of the images. Compose merges the override file into it by itself. */
+async function withStandIns(shell: Shell, runSteps: () => Promise<void>): Promise<void> {
+  const services = await buildStandIns();
+  await shell.run(
+    `mkdir debezium && echo '${JSON.stringify({ services })}' > debezium/compose.override.yaml`,
+  );
+  await withContainers(shell, runSteps);
+}
+
 function environmentIn(folder: string): NodeJS.ProcessEnv {
   const bin = join(folder, '.bin');
   mkdirSync(bin);
@@ -163,7 +181,7 @@ async function printLogs(shell: Shell, folder: string, command: string, report: 
 }
 
 async function follow(tutorial: Tutorial, report: Report): Promise<void> {
-  const steps = stepsOf(readFileSync(pageOf(tutorial.name), 'utf8'));
+  const steps = stepsOf(textOf(tutorial.name));
   if (steps.length === 0) throw new Error('The page has no commands');
   for (const port of tutorial.ports ?? [])
     if (await canConnect(port)) throw new Error(`The tutorial needs port ${port}, which is in use`);

@@ -1,7 +1,7 @@
 // What can be checked without running a tutorial. `npm run compat -- tutorials` runs their commands.
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { isAsShown, type Mode, pageOf, stepsOf } from '../../compat-tests/tutorials/page';
+import { isAsShown, type Mode, pageOf, stepsOf, textOf } from '../../compat-tests/tutorials/page';
 
 const projects = readdirSync('docs/examples');
 
@@ -19,7 +19,7 @@ test('each recipe has a project', () => {
 });
 
 describe.each(projects)('the tutorial or recipe %s', (name) => {
-  const page = readFileSync(pageOf(name), 'utf8');
+  const page = textOf(name);
   const project = `docs/examples/${name}`;
 
   test('has commands that use its project, and the runner knows it', () => {
