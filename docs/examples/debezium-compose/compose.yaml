@@ -41,6 +41,8 @@ services:
       CONNECT_VALUE_CONVERTER_APICURIO_REGISTRY_URL: http://kafka:8081/apis/registry/v3
       CONNECT_VALUE_CONVERTER_APICURIO_REGISTRY_AUTO-REGISTER: 'true'
       CONNECT_VALUE_CONVERTER_APICURIO_REGISTRY_FAULT-TOLERANT-REFRESH: 'true'
+      # One subject for each topic. Otherwise nested records get subjects, and compatibility levels, of their own.
+      CONNECT_VALUE_CONVERTER_APICURIO_REGISTRY_DEREFERENCE-SCHEMA: 'true'
       # connector.json reads the PG variables, so that the password is not stored in a topic.
       CONNECT_CONFIG_PROVIDERS: env
       CONNECT_CONFIG_PROVIDERS_ENV_CLASS: org.apache.kafka.common.config.provider.EnvVarConfigProvider

@@ -143,6 +143,13 @@ export class Registry implements Schemas {
     return this.registerAs(subject, input, options);
   }
 
+  /** A method of its own, so that the function does not keep the rejected schema in memory. */
+  #newVersionCheck(subject: string): () => boolean {
+    const latest = (): number => this.state.latest(subject)?.version ?? 0;
+    const before = latest();
+    return () => latest() > before;
+  }
+
   /** As `register`, for a caller that has caught up. */
   async registerAs(subject: string, input: SchemaInput, options: RegisterOptions): Promise<SubjectVersion> {
     checkRuleSet(readRuleSet(input.ruleSet));
@@ -152,7 +159,7 @@ export class Registry implements Schemas {
     const run = () =>
       this.#register(subject, input, options, deadlineMs).catch((error: unknown) => {
         if (error instanceof RegistryError && REJECTIONS.includes(error.errorCode))
-          options.onRejected?.(subject, error);
+          options.onRejected?.(subject, error, this.#newVersionCheck(subject));
         throw error;
       });
     const registration = this.#queues.get(subject)?.then(run, run) ?? run();

@@ -16,7 +16,8 @@ export interface SchemaInput {
   readonly version?: number | undefined;
 }
 
-export type OnRejected = (subject: string, error: Error) => void;
+/** @param hasNewVersion  Whether the subject has accepted a schema since. */
+export type OnRejected = (subject: string, error: Error, hasNewVersion?: () => boolean) => void;
 
 export interface RegisterOptions {
   /** Default: the subject's config. */

@@ -23,6 +23,9 @@ test("a rejected schema is an event with its subject, client and rule, in Conflu
   );
   const { text } = await client.send(null, { route: `${CONSOLE}events`, body: { topic: 'orders' } });
   const overview = await client.send(null, { route: `${CONSOLE}overview`, body: {} });
+  await client.send(null, { route: 'registry PUT /config', body: { compatibility: 'NONE' } });
+  await send(versions, { schema: '"string"' });
+  const repaired = await client.send(null, { route: `${CONSOLE}overview`, body: {} });
   client.close();
   await broker.stop();
   expect(JSON.parse(overview.text).problems).toContainEqual(
@@ -30,6 +33,7 @@ test("a rejected schema is an event with its subject, client and rule, in Conflu
       message: expect.stringContaining('Rejected a schema for subject orders-value'),
     }),
   );
+  expect(repaired.text).not.toContain('Rejected a schema');
   const start = 'Rejected a schema for subject orders-value from User:ANONYMOUS at 127.0.0.1 (app/1): ';
   const messages: string[] = JSON.parse(text).events.map(({ message }: { message: string }) => message);
   expect(messages.map((message) => message.replace(start, '').split(':')[0]).sort()).toEqual([
