@@ -17,7 +17,8 @@ interface Advice {
   readonly prefix?: string;
   /** What the connector fails with otherwise. */
   readonly failure?: RegExp;
-  readonly framing?: string;
+  /** What the registered schema must have. */
+  readonly schema?: RegExp;
   /** Returns the connector's settings. @param quoted  What the advice has in backticks. */
   follow(
     quoted: readonly string[],
@@ -79,10 +80,10 @@ const ADVICE: Readonly<Record<string, Advice>> = {
       return config;
     },
   },
-  confluent: {
-    situation: "consumers with Confluent's",
-    columns: 'id int PRIMARY KEY',
-    framing: 'confluent',
+  price: {
+    situation: 'a `numeric` column',
+    columns: 'id int PRIMARY KEY, price numeric(5, 2) DEFAULT 12.5',
+    schema: /"name": ?"price",\s*"type": ?\[[^\]]*"string"/,
     follow: withSettings,
   },
 };
@@ -112,7 +113,7 @@ function tutorialConfig({ database, registryUrl }: Pipeline): Config {
 
 async function check(pipeline: Pipeline, name: string, advice: Advice): Promise<void> {
   const { adminPort, database, pyralog, worker } = pipeline;
-  const { columns, failure, framing, prefix = name, situation } = advice;
+  const { columns, failure, prefix = name, schema, situation } = advice;
   const topic = `${prefix}.public.${name}`;
   await database.run(`CREATE TABLE ${name} (${columns}); INSERT INTO ${name} VALUES (1);`);
   if (columns === LARGE) await database.run(`UPDATE ${name} SET body = repeat('x', 1500000)`);
@@ -139,7 +140,9 @@ async function check(pipeline: Pipeline, name: string, advice: Advice): Promise<
     (await client.call('records', { topic })).records.find(({ kind }) => kind === 'record');
   const { value } = await waitUntil('the row', first, { ...WAIT, state: trace });
   assert.match(await pyralog(['consume', topic, '-e']), /"after":\{"id":1\b/);
-  if (framing !== undefined) assert.equal(value!.framing, framing);
+  assert.equal(value!.framing, 'confluent');
+  const latest = `${pipeline.registryUrl}/subjects/${topic}-value/versions/latest/schema`;
+  if (schema !== undefined) assert.match(await (await fetch(latest)).text(), schema);
 }
 
 export const debeziumAdviceSuite: Suite = {
