@@ -2,7 +2,6 @@
 
 import type { NewHeader } from '../../../protocol/batch';
 import { textOf } from '../../client/cdc/json-fields';
-import type { ProducedRecord } from '../../client/produce/producer';
 import {
   dataFields,
   expectFields,
@@ -16,10 +15,12 @@ import {
   recordOf,
   subjectOf,
 } from '../../client/produce/record-json';
+import type { NumberedRecord } from '../../client/produce/upload';
 import { InputError, Utf8Stream } from '../../text/encoding';
 import type { Framing } from '../../text/framing-names';
 import { type JsonItem, JsonStream } from '../../text/json-stream';
 import { jsonBytesOf } from '../../text/json-syntax';
+import type { Ranges } from '../../text/ranges';
 import { wrongUnitOf } from '../../text/time';
 import { LineSplitter, TextLines } from './lines';
 import { ArgumentError } from './output';
@@ -35,13 +36,14 @@ export interface InputOptions {
   readonly nullOnEmpty: boolean;
   /** The keys or values that will be encoded with a schema. In a JSON record, a string then keeps its quotes. */
   readonly encoded?: readonly ('key' | 'value')[];
+  /** The positions of the records to keep; all by default. */
+  readonly only?: Ranges | undefined;
 }
 
-/** A record with the number of its line, for error messages. */
-export interface InputRecord extends ProducedRecord {
+/** The position of a text record is its line. JSON records are counted from 1. */
+export interface InputRecord extends NumberedRecord {
   /** The topic that the input names for this record. */
   readonly source?: string | undefined;
-  readonly line: number;
   /** What a decoded record says about its stored form. */
   readonly stored?: Readonly<Record<'key' | 'value', { framing: Framing | null; message: string | null }>>;
 }
@@ -71,6 +73,10 @@ export class InputRecords {
   #held: Buffer[] = [];
   #heldSizeBytes = 0;
   #line = 0;
+  #jsonCount = 0;
+  #noun: 'line' | 'record' = 'line';
+  /** Whether a line may contain a carriage return. */
+  #mayHaveReturn = false;
   #dueMs: number | null = null;
 
   /** @throws ArgumentError  for invalid options. */
@@ -100,6 +106,11 @@ export class InputRecords {
   /** When `add` must be called even if no input has arrived; null if nothing waits. */
   get dueMs(): number | null {
     return this.#dueMs;
+  }
+
+  /** What the positions so far count. */
+  get noun(): 'line' | 'record' {
+    return this.#noun;
   }
 
   /**
@@ -156,7 +167,9 @@ export class InputRecords {
     for (const item of items) {
       if (item instanceof InputError) throw item;
       const record = this.#jsonRecord(item, nowMs);
-      if (record !== null) yield record;
+      if (record === null) continue;
+      if (record.position !== record.line) this.#noun = 'record';
+      if (this.#options.only?.has(record.position) !== false) yield record;
     }
   }
 
@@ -196,6 +209,7 @@ export class InputRecords {
         value,
         headers,
         line,
+        position: ++this.#jsonCount,
       };
       if (!this.#options.encoded?.length) return copy;
       const storedOf = (side: 'key' | 'value') => ({
@@ -213,7 +227,9 @@ export class InputRecords {
     const isRaw = this.#options.delimiter !== undefined;
     // A blank line is not JSON, so it cannot be a value that is encoded.
     const skipsBlanks = this.#options.encoded?.includes('value') === true && !this.#options.nullOnEmpty;
-    let lines = this.#lines.add(isRaw ? chunk : this.#text.add(chunk, isLast));
+    const text = isRaw ? chunk : this.#text.add(chunk, isLast);
+    this.#mayHaveReturn ||= !isRaw && text.includes(CARRIAGE_RETURN);
+    let lines = this.#lines.add(text);
     if (isLast) lines = lines.concat(this.#lines.end());
     if (this.#lines instanceof TextLines && this.#lines.isUndecided) {
       this.#dueMs ??= nowMs + LINE_FEED_WAIT_MS;
@@ -228,7 +244,8 @@ export class InputRecords {
     if (this.#options.json && !isRaw) this.#expectNoRecord(lines);
     for (const bytes of lines) {
       const line = ++this.#line;
-      if (!isRaw && bytes.includes(CARRIAGE_RETURN))
+      if (this.#options.only?.has(line) === false) continue;
+      if (this.#mayHaveReturn && bytes.includes(CARRIAGE_RETURN))
         this.#warnOnce(
           'return',
           line,
@@ -286,8 +303,8 @@ function textReader(options: InputOptions, headers: readonly NewHeader[]): ToRec
   const orNull = (bytes: Buffer): Buffer | null => (options.nullOnEmpty && bytes.length === 0 ? null : bytes);
   return (bytes, timestamp, line) => {
     const at = delimiter === null ? -1 : bytes.indexOf(delimiter);
-    if (at < 0) return { timestamp, key: fixedKey, value: orNull(bytes), headers, line };
+    if (at < 0) return { timestamp, key: fixedKey, value: orNull(bytes), headers, line, position: line };
     const value = orNull(bytes.subarray(at + delimiter!.length));
-    return { timestamp, key: orNull(bytes.subarray(0, at)), value, headers, line };
+    return { timestamp, key: orNull(bytes.subarray(0, at)), value, headers, line, position: line };
   };
 }

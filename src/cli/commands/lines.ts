@@ -21,12 +21,13 @@ export class LineSplitter {
     }
     const bytes = this.#rest.length === 1 ? chunk : Buffer.concat(this.#rest);
     const lines: Buffer[] = [];
+    // A search in a string costs a fraction of one in a buffer, which calls native code.
+    const [text, delimiter] = [recent.toString('latin1'), this.delimiter.toString('latin1')];
+    const shift = bytes.length - recent.length;
     let from = 0;
-    for (let at = bytes.length - recent.length; ; at = from) {
-      at = bytes.indexOf(this.delimiter, at);
-      if (at < 0) break;
-      lines.push(bytes.subarray(from, at));
-      from = at + this.delimiter.length;
+    for (let at = text.indexOf(delimiter); at >= 0; at = text.indexOf(delimiter, from - shift)) {
+      lines.push(bytes.subarray(from, shift + at));
+      from = shift + at + delimiter.length;
     }
     this.#rest = from === bytes.length ? [] : [bytes.subarray(from)];
     this.#tail = overlap === 0 ? this.#tail : bytes.subarray(Math.max(from, bytes.length - overlap));

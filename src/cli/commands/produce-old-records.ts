@@ -3,6 +3,7 @@
 import { logRanges } from '../../client/admin/offsets';
 import type { Cluster } from '../../client/cluster';
 import { maybeKeepOldRecord } from '../../client/produce/old-records';
+import type { Upload } from '../../client/produce/upload';
 import { defaultRetention, RETENTION_TIME } from '../../config/retention-settings';
 import type { InputRecord } from './input-records';
 import { tell } from './output';
@@ -12,10 +13,11 @@ export function oldRecordKeeper(
   cluster: Cluster,
   topic: string,
   partitionCount: number,
+  upload: Upload,
 ): (batch: readonly InputRecord[]) => Promise<void> {
-  let writtenCount = 0;
   let isDecided = false;
   const isTopicNew = async (): Promise<boolean> => {
+    const { writtenCount } = await upload.settled();
     const partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition }));
     const ranges = await logRanges(cluster, partitions);
     return ranges.reduce((sum, { endOffset }) => sum + endOffset, 0) <= writtenCount;
@@ -33,6 +35,5 @@ export function oldRecordKeeper(
           `Topic ${topic} now has retention.ms=-1, because line ${old.line} is older than the default retention\n`,
         );
     }
-    writtenCount += batch.length;
   };
 }

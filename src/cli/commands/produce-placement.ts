@@ -40,7 +40,7 @@ export function recordPlacer(cluster: Cluster, argv: PlacementArguments, partiti
   }
 
   return async (batch: readonly InputRecord[]): Promise<readonly InputRecord[]> => {
-    if (argv.partition !== undefined) return batch;
+    if (argv.partition !== undefined || batch.every(({ partition }) => partition === undefined)) return batch;
     const placed: InputRecord[] = [];
     for (const record of batch) {
       const { key, partition, source } = record;

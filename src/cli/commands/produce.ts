@@ -1,24 +1,26 @@
 /** `pyralog produce TOPIC`: each line of standard input is a record. */
 
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Argv } from 'yargs';
 import { CompressionCode } from '../../../protocol/batch';
-import { Producer, RecordTooLargeError, type Written } from '../../client/produce/producer';
-import { dataSizeOf } from '../../client/produce/record-json';
+import type { Cluster } from '../../client/cluster';
+import { Producer } from '../../client/produce/producer';
+import { Upload } from '../../client/produce/upload';
 import { isRegistrySetting } from '../../client/registry/registry-settings';
 import { parseTimestamp } from '../../text/time';
 import {
   type Encoders,
-  encodeRecords,
   hasSchemaOption,
   loadConnectEncoders,
   loadEncoders,
   type SchemaArguments,
   withSchemaOptions,
 } from './encode-records';
-import { type InputRecord, InputRecords } from './input-records';
+import { InputRecords } from './input-records';
 import { ArgumentError, tell, write } from './output';
+import { checkedInput } from './produce-check';
+import { listsOfInput } from './produce-input';
 import { oldRecordKeeper } from './produce-old-records';
+import { outcomeText, selectionOf } from './produce-outcome';
 import { PLACEMENTS, type PlacementArguments, recordPlacer } from './produce-placement';
 import {
   hasRegistryOption,
@@ -42,11 +44,8 @@ interface ProduceArguments extends SessionArguments, RegistryArguments, SchemaAr
   readonly nullOnEmpty: boolean;
   readonly timestamp: string | undefined;
   readonly autoCreate: boolean;
+  readonly only: readonly string[] | undefined;
 }
-
-/** Size limit for one request, well below the default limit of brokers. */
-const BATCH_SIZE_BYTES_MAX = 512 * 1024;
-const BATCH_RECORDS_MAX = 10_000;
 
 export function produceCommand(command: Argv): Argv {
   return withSchemaOptions(withRegistryOptions(withSessionOptions(command)) as Argv)
@@ -114,6 +113,13 @@ export function produceCommand(command: Argv): Argv {
       describe: "Encode JSON keys and values with the topic's schemas; --no-encode turns that off",
       defaultDescription: 'if a registry or a subject is named',
     })
+    .option('only', {
+      type: 'string',
+      array: true,
+      nargs: 1,
+      describe:
+        'Send only these lines or JSON records, counted from 1: 18,21-23,31- or @FILE; may be repeated',
+    })
     .option('auto-create', {
       type: 'boolean',
       default: true,
@@ -159,9 +165,9 @@ function timestampOf(text: string | undefined): number | undefined {
 
 async function produce(session: Session, argv: ProduceArguments, encoders: Encoders | null): Promise<void> {
   const encoded = (['key', 'value'] as const).filter((side) => encoders?.[side]);
-  const input = new InputRecords({ ...argv, timestamp: timestampOf(argv.timestamp), encoded }, (message) =>
-    tell(`Warning: ${message}\n`),
-  );
+  const only = selectionOf(argv.only);
+  const options = { ...argv, timestamp: timestampOf(argv.timestamp), encoded, only };
+  const input = new InputRecords(options, (message) => tell(`Warning: ${message}\n`));
   if (argv.partition !== undefined && !(Number.isInteger(argv.partition) && argv.partition >= 0))
     throw new ArgumentError(`--partition ${argv.partition}: expected a number of at least 0`);
   const producer = new Producer(session.cluster, {
@@ -172,85 +178,66 @@ async function produce(session: Session, argv: ProduceArguments, encoders: Encod
     allowAutoTopicCreation: argv.autoCreate,
   });
   await producer.start();
+  const stream = await checkedInput(producer, options, encoders);
   const summary = new Map<number, number>();
-  const report = async (written: readonly Written[]): Promise<void> => {
-    for (const { partition, baseOffset, count } of written) {
+  const upload = new Upload(producer, {
+    onWritten({ baseOffset, count, partition }) {
       summary.set(partition, (summary.get(partition) ?? 0) + count);
-      if (argv.json) await write(`${JSON.stringify({ topic: argv.topic, partition, baseOffset, count })}\n`);
-    }
-  };
-  const keepOld = oldRecordKeeper(session.cluster, argv.topic, producer.partitionCount);
+      return argv.json && write(`${JSON.stringify({ topic: argv.topic, partition, baseOffset, count })}\n`);
+    },
+    onFailure: () => stream.destroy(),
+  });
+  const keepOld = oldRecordKeeper(session.cluster, argv.topic, producer.partitionCount, upload);
   const place = recordPlacer(session.cluster, argv, producer.partitionCount);
-  const writeBatch = async (records: readonly InputRecord[]): Promise<void> => {
-    const batch = await place(records);
-    // A test may choose --timestamp in order to see its records expire.
-    if (argv.timestamp === undefined) await keepOld(batch);
-    await report(await written(producer, batch));
-  };
-  const send = (chunk: Buffer, isLast: boolean): Promise<void> => {
-    const records = input.add(chunk, isLast, Date.now());
-    return writeAll(encoders === null ? records : encodeRecords(records, encoders), writeBatch);
-  };
-  // While one chunk is being written, further input accumulates in the pipe: batches grow under load, and a
-  // single typed line is sent at once.
-  for await (const chunk of chunksOfInput(input)) await send(chunk, false);
-  await send(Buffer.alloc(0), true);
-  if (process.stderr.isTTY === true && !argv.json) {
+  const interrupts = watchInterrupts(upload, session.cluster);
+  let [lastPosition, isComplete, inputError] = [0, false, null as unknown];
+  try {
+    for await (const records of listsOfInput(stream, input, encoders)) {
+      const placed = await place(records);
+      // A test may choose --timestamp in order to see its records expire.
+      if (argv.timestamp === undefined) await keepOld(placed);
+      await upload.add(placed);
+      lastPosition = records.at(-1)!.position;
+    }
+    isComplete = true;
+  } catch (error) {
+    inputError = error;
+  }
+  stream.destroy();
+  const outcome = await upload.settled();
+  const { error, line } = outcome.failure ?? { error: inputError, line: null };
+  if (error !== null) {
+    session.failed(line === null ? error : new ArgumentError(`Line ${line}: ${(error as Error).message}`));
+    const { noun } = input;
+    tell(outcomeText({ outcome, only, lastPosition, isComplete, noun, isAcknowledged: argv.acks !== '0' }));
+  } else if (process.stderr.isTTY === true && !argv.json) {
     for (const [partition, count] of [...summary].sort(([left], [right]) => left - right))
       tell(`${argv.topic}-${partition}: ${count} written\n`);
   }
+  interrupts.end();
 }
 
-/** Yields standard input, and an empty chunk whenever `input` is due before more has arrived. */
-async function* chunksOfInput(input: InputRecords): AsyncGenerator<Buffer> {
-  const chunks = process.stdin[Symbol.asyncIterator]();
-  try {
-    for (;;) {
-      const next = chunks.next();
-      while (input.dueMs !== null) {
-        const due = delay(Math.max(0, input.dueMs - Date.now()), null, { ref: false });
-        if ((await Promise.race([next, due])) !== null) break;
-        yield Buffer.alloc(0);
-      }
-      const { done, value } = await next;
-      if (done) return;
-      yield value as Buffer;
-    }
-  } finally {
-    process.stdin.destroy();
-  }
-}
+/** How long the responses to the requests in flight may take after a signal. */
+const INTERRUPT_GRACE_MS = 2_000;
 
-/** Writes records in batches. If a line is invalid, the preceding ones are still written. */
-async function writeAll(
-  records: Iterable<InputRecord>,
-  writeBatch: (batch: readonly InputRecord[]) => Promise<void>,
-): Promise<void> {
-  const batch: InputRecord[] = [];
-  let sizeBytes = 0;
-  const send = async (): Promise<void> => {
-    const full = batch.splice(0);
-    sizeBytes = 0;
-    if (full.length > 0) await writeBatch(full);
+/** Delays a signal until `end`, so that the outcome is reported first. At a terminal, Ctrl-C is a regular end. */
+function watchInterrupts(upload: Upload, cluster: Cluster): { end(): void } {
+  const signals = process.stdin.isTTY ? [] : (['SIGINT', 'SIGTERM'] as const);
+  let received: NodeJS.Signals | null = null;
+  const unwatch = (): void => {
+    for (const signal of signals) process.off(signal, interrupt);
   };
-  try {
-    for (const record of records) {
-      const ownSizeBytes = dataSizeOf(record);
-      if (batch.length === BATCH_RECORDS_MAX || sizeBytes + ownSizeBytes > BATCH_SIZE_BYTES_MAX) await send();
-      batch.push(record);
-      sizeBytes += ownSizeBytes;
-    }
-  } finally {
-    await send();
-  }
-}
-
-async function written(producer: Producer, batch: readonly InputRecord[]): Promise<readonly Written[]> {
-  try {
-    return await producer.write(batch);
-  } catch (error) {
-    if (!(error instanceof RecordTooLargeError)) throw error;
-    const { line } = error.record as InputRecord;
-    throw new ArgumentError(`Line ${line}: ${error.message}`);
-  }
+  const interrupt = (signal: NodeJS.Signals): void => {
+    unwatch();
+    received = signal;
+    upload.fail(new ArgumentError(`Interrupted by ${signal}`));
+    setTimeout(() => cluster.destroy(), INTERRUPT_GRACE_MS).unref();
+  };
+  for (const signal of signals) process.on(signal, interrupt);
+  return {
+    end() {
+      unwatch();
+      if (received !== null) process.kill(process.pid, received);
+    },
+  };
 }

@@ -260,7 +260,8 @@ test('a record that is too large is named by its line and the limit; small ones 
   expect(await run('produce narrow', `short\n${'x'.repeat(2_000)}\n`)).toMatchObject({
     code: 1,
     stderr:
-      'pyralog: Line 2: Topic narrow: the record makes a batch of 2070 bytes, and max.message.bytes is 1000 (MESSAGE_TOO_LARGE)\n',
+      'pyralog: Line 2: Topic narrow: the record makes a batch of 2070 bytes, and max.message.bytes is 1000 (MESSAGE_TOO_LARGE)\n' +
+      'Written: line 1 (1 record)\nNot written: line 2\nTo send what was not written, pass the same input again with --only 2\n',
   });
   // The broker would close the connection without a word.
   const { stderr } = await run('produce narrow', Buffer.alloc(120_000_000, 'x'));

@@ -105,13 +105,13 @@ test('what consume --json prints becomes the same record', () => {
     recordJson({ ...record, topic: 't', offset: 9, leaderEpoch: 0, isAppendTime: false }).trim(),
   );
   expect(read(lines, { json: true })).toEqual(
-    records.map((record, at) => ({ ...record, line: at + 1, source: 't' })),
+    records.map((record, at) => ({ ...record, line: at + 1, position: at + 1, source: 't' })),
   );
 });
 
 test('fields may be left out; options of the command win or add', () => {
   expect(read(['{"value":"v"}', ''], { json: true })).toEqual([
-    { line: 1, timestamp: 5, partition: null, key: null, value: Buffer.from('v'), headers: [] },
+    { line: 1, position: 1, timestamp: 5, partition: null, key: null, value: Buffer.from('v'), headers: [] },
   ]);
   const [record] = read(['{"value":"v","timestamp":1,"headers":[{"name":"a","value":"1"}]}'], {
     json: true,

@@ -119,7 +119,10 @@ test('Avro keys and values keep every digit, also through a copy', async () => {
   await run('schema add orders-value @orders.avsc --reference Order=order');
   expect(
     await run('produce orders -r URL -K |', 'c-7|[{"id":9007199254740993,"total":12.5}]\nc-8|[{"id":"x"}]\n'),
-  ).toBe('! pyralog: Line 2: cannot encode the value: field [0].id: expected a long, not "x"\nexit 1\n');
+  ).toBe(
+    '! pyralog: Line 2: cannot encode the value: field [0].id: expected a long, not "x"\n' +
+      '! Written: line 1 (1 record)\nNot written: lines 2-\nTo send what was not written, pass the same input again with --only 2-\nexit 1\n',
+  );
   const value = '[{"id":9007199254740993,"total":"12.50","note":null}]';
   const json = await run('consume orders -r URL -e --json');
   expect(json).toContain(`"key":"c-7","value":${value},`);

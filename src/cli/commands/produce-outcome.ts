@@ -1,0 +1,86 @@
+/** Tells what a failed `produce` has written, and reads the `--only` that sends the rest. */
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { UploadOutcome } from '../../client/produce/upload';
+import { shellWords } from '../../text/command-line';
+import { counted } from '../../text/counted';
+import { decodeText } from '../../text/encoding';
+import { Ranges } from '../../text/ranges';
+import { ArgumentError } from './output';
+
+/** A longer list is saved in a file. Keys spread neighbouring lines over partitions, so it may exceed any command line. */
+const LIST_LENGTH_MAX = 200;
+const ALL = Ranges.between(1, Number.POSITIVE_INFINITY);
+
+/** undefined: all of the input. @throws ArgumentError */
+export function selectionOf(args: readonly string[] | undefined): Ranges | undefined {
+  return args?.reduce((all, arg) => {
+    const ranges = Ranges.parse(arg.startsWith('@') ? readList(arg) : arg);
+    if (ranges === null || ranges.has(0))
+      throw new ArgumentError(`--only ${arg}: expected numbers from 1 on, such as 18,21-23,31-`);
+    return all.union(ranges);
+  }, Ranges.NONE);
+}
+
+function readList(arg: string): string {
+  try {
+    return decodeText(readFileSync(arg.slice(1)));
+  } catch (error) {
+    throw new ArgumentError(`--only ${arg}: ${(error as Error).message}`);
+  }
+}
+
+export interface Progress {
+  readonly outcome: UploadOutcome;
+  readonly only: Ranges | undefined;
+  /** Of the last record that the upload has got; 0 if there is none. */
+  readonly lastPosition: number;
+  /** Whether that was the last record of the input. */
+  readonly isComplete: boolean;
+  readonly noun: 'line' | 'record';
+  /** False with acks 0, where a record that was sent may be lost. */
+  readonly isAcknowledged: boolean;
+}
+
+export function outcomeText(progress: Progress): string {
+  const { isAcknowledged, isComplete, lastPosition, noun, only = ALL, outcome } = progress;
+  if (outcome.writtenCount === 0 && outcome.unknown.isEmpty)
+    return lastPosition > 1 ? 'Nothing was written\n' : '';
+  const unread = only.without(Ranges.between(1, lastPosition));
+  const rest = isComplete ? outcome.notWritten : outcome.notWritten.union(unread);
+  const sent = only.without(unread).without(rest);
+  const unknown = isAcknowledged ? outcome.unknown : sent;
+  const written = isAcknowledged && outcome.writtenCount > 0 ? sent.without(unknown) : Ranges.NONE;
+  const save = listSaver();
+  const lines: string[] = [];
+  const describe = (title: string, ranges: Ranges, note = ''): string | null => {
+    if (ranges.isEmpty) return null;
+    const path = save(title.toLowerCase().replace(' ', '-'), `${ranges}`);
+    const what = ranges.count === 1 ? noun : `${noun}s`;
+    lines.push(`${title}: ${path === null ? `${what} ${ranges}` : `the ${what} listed in ${path}`}${note}`);
+    return shellWords('--only', path === null ? `${ranges}` : `@${path}`);
+  };
+  describe('Written', written, ` (${counted(outcome.writtenCount, 'record')})`);
+  const ofUnknown = describe('Unknown', unknown);
+  const ofRest = describe('Not written', rest);
+  if (ofRest !== null) lines.push(`To send what was not written, pass the same input again with ${ofRest}`);
+  if (ofUnknown !== null) lines.push(`To send what is unknown, at the risk of duplicates, add ${ofUnknown}`);
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+/** The returned function gives the path of the saved list, or null if the list is to be printed. */
+function listSaver(): (name: string, list: string) => string | null {
+  let folder: string | undefined;
+  return (name, list) => {
+    if (list.length <= LIST_LENGTH_MAX) return null;
+    try {
+      folder ??= mkdtempSync(join(tmpdir(), 'pyralog-produce-'));
+      writeFileSync(join(folder, name), `${list}\n`);
+      return join(folder, name);
+    } catch {
+      // A container may have no writable folder.
+      return null;
+    }
+  };
+}
