@@ -125,7 +125,7 @@ export function matchesCheaply(pattern: Pattern, text: string): boolean {
   }
 }
 
-const token = new RegExp(
+export const RE2_TOKEN = new RegExp(
   [
     String.raw`\\Q(?<quoted>.*?)(?:\\E|$)`,
     String.raw`(?<set>\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]\\])*\]?|\\[pPx]\{[^}]*\}?|\\[pP]?.)`,
@@ -142,7 +142,7 @@ function sizeOf(expression: string): number {
   /** The sizes of the enclosing groups up to their open parenthesis. */
   const outer: number[] = [];
   let [size, last, charge] = [0, 0, 0];
-  for (const { 0: text, groups } of expression.matchAll(token)) {
+  for (const { 0: text, groups } of expression.matchAll(RE2_TOKEN)) {
     const { flags, max, min, quoted, set } = groups!;
     // A quantifier after these applies to what came before them.
     if (flags !== undefined || quoted === '') continue;

@@ -3,6 +3,7 @@ import type { RecordCursor } from '../../../../protocol/batch';
 import { mayBeEnvelope } from '../../../client/cdc/logical-values';
 import { mayHaveHeaderOrEnvelope, mayHavePrefix } from '../../../schema/framing';
 import { mayEmbedJson } from '../../../text/embedded-json';
+import { type Alternatives, bySelectivity, requiredWords } from '../../../text/regex/required-words';
 import { binaryFormsOf, comparesNumbers, formsOf, holds, literalPattern, NUMBER } from './comparisons';
 import { shortNumberAt } from './json-path';
 import { keyColumnOf, type Term } from './query';
@@ -10,6 +11,14 @@ import type { ScanOptions } from './scan';
 
 /** The prefilter cannot pause, so a larger batch is tested record by record. */
 const PREFILTERED_SIZE_BYTES_MAX = 2 * 1024 * 1024;
+/** Each further text costs up to one more pass over the batch. */
+const TEXTS_MAX = 3;
+/** JSON may escape any character, but `literalPattern` does not expect that of letters, digits and ` .:,@-_`. */
+const NEEDLESS_ESCAPE = /\\u00(?:2[0c-e]|3[\da]|4[\da-f]|5[\daf]|6[1-9a-f]|7[\da])/i;
+/** A regular expression that ignores case takes the Kelvin sign for a k, and the long s for an s. */
+const ODD_CASES = ['\u212a', '\u017f', '\\u212a', '\\u212A', '\\u017f', '\\u017F'].map((form) =>
+  Buffer.from(form),
+);
 
 function isAt(form: Buffer, bytes: Buffer, start: number): boolean {
   for (let at = form.length - 1; at >= 0; at--) if (bytes[start + at] !== form[at]) return false;
@@ -37,8 +46,9 @@ function keyTestOf({ field, isNegated, isQuoted, operator, path, pattern, text }
 /** The next position from `from` on that a matching record could contain, or the end. `text` is `records` as Latin-1. */
 type Finder = (text: string, records: Buffer, from: number) => number;
 
-function textFinder(literal: string): Finder {
-  const wanted = literalPattern(literal.slice(0, 64).replace(/[\ud800-\udbff]$/, ''));
+function textFinder(literals: Alternatives): Finder {
+  const patterns = literals.map((one) => literalPattern(one.slice(0, 64).replace(/[\ud800-\udbff]$/, '')));
+  const wanted = new RegExp(patterns.map(({ source }) => source).join('|'), 'g');
   return (text, _records, from) => {
     wanted.lastIndex = from;
     return wanted.exec(text)?.index ?? text.length;
@@ -65,28 +75,35 @@ function numberFinder(term: Term): Finder | null {
   };
 }
 
-/** Looks in the whole batch at once, for the longest text that a match must contain, or else for a number. */
+/** Looks in the whole batch at once, for the longest texts that a match must contain, and for a number. */
 export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOptions['prefilter'] {
   const [keyTest] = terms.flatMap((term) => keyTestOf(term) ?? []);
   const [byNumber] = terms.flatMap((term) => numberFinder(term) ?? []);
-  const [literal] = terms
-    .filter((term) => numberFinder(term) === null)
-    .flatMap((term) =>
-      term.isNegated ? [] : (keyColumnOf(term)?.path.filter(isPlainName) ?? requiredTexts(term)),
-    )
-    .sort((left, right) => right.length - left.length);
-  const find = literal ? textFinder(literal) : byNumber;
-  if (find === undefined && keyTest === undefined) return undefined;
-  const hasPaths = terms.some(({ path }) => path.length > 0);
+  const finders = terms
+    .filter((term) => !term.isNegated && numberFinder(term) === null)
+    .flatMap((term) => [
+      ...patternWords(term),
+      ...(keyColumnOf(term)?.path.filter(isPlainName) ?? requiredTexts(term)).map((text) => [text]),
+    ])
+    .sort(bySelectivity)
+    .slice(0, TEXTS_MAX)
+    .map(textFinder)
+    .concat(byNumber ?? []);
+  if (finders.length === 0 && keyTest === undefined) return undefined;
+  const hasPaths = terms.some((term) => (keyColumnOf(term) ?? term).path.length > 0);
+  const hasPatterns = terms.some(({ pattern }) => pattern !== null);
   return (records) => {
     if (records.length > PREFILTERED_SIZE_BYTES_MAX || (hasSchemas && mayHaveHeaderOrEnvelope(records)))
       return () => true;
-    const text = find === undefined ? '' : records.toString('latin1');
+    const text = finders.length === 0 ? '' : records.toString('latin1');
     // JSON within a string has its own escapes escaped again, which no finder looks for.
     if (hasPaths && text.includes('\\\\') && mayEmbedJson(text)) return () => true;
-    let hit = find?.(text, records, 0) ?? 0;
+    if (hasPaths && text.includes('\\u00') && NEEDLESS_ESCAPE.test(text)) return () => true;
+    if (hasPatterns && ODD_CASES.some((form) => records.includes(form))) return () => true;
+    // A finder runs only once those before it have found something in a record.
+    const hits = finders.map((find, at) => (at === 0 ? find(text, records, 0) : -1));
     const hasEnvelopes = records.includes('"payload"');
-    if (hit === records.length && !hasSchemas && !hasEnvelopes) return null;
+    if (hits[0] === records.length && !hasSchemas && !hasEnvelopes) return null;
     return (start, end, cursor) => {
       const { keyAt, keyLength, valueAt, valueLength } = cursor;
       if (
@@ -99,8 +116,11 @@ export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOp
         (mayBeEnvelope(records, valueAt, valueLength) || mayBeEnvelope(records, keyAt, keyLength))
       )
         return true;
-      if (find !== undefined && hit < start) hit = find(text, records, start);
-      return hit < end && (keyTest?.(cursor) ?? true);
+      for (let at = 0; at < finders.length; at++) {
+        if (hits[at]! < start) hits[at] = finders[at]!(text, records, start);
+        if (hits[at]! >= end) return false;
+      }
+      return keyTest?.(cursor) ?? true;
     };
   };
 }
@@ -108,9 +128,20 @@ export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOp
 /** An index has no text, and JSON has several ways to write the other characters. */
 const isPlainName = (segment: string): boolean => !/^(?:\d*|\*)$|[\\"\ufffd]/.test(segment);
 
+/** The words of the term's regular expression. */
+function patternWords({ path, pattern, text }: Term): Alternatives[] {
+  if (pattern === null) return [];
+  // The JSON at a path may be unwrapped, which brings a value next to other punctuation.
+  const unusable = path.length > 0 ? /[\\\p{Surrogate}\ufffd\s"{}[\]:,]/u : /[\\\p{Surrogate}\ufffd]/u;
+  // Outside of ASCII, many letters have more than two cases.
+  const isUsable = (character: string): boolean =>
+    !unusable.test(character) && (character < '\x80' || !/\p{Cased}/u.test(character));
+  return requiredWords(text, isUsable);
+}
+
 /** Texts that a record must contain to match the term. */
-function requiredTexts({ field, isNegated, isQuoted, operator, path, pattern, text }: Term): string[] {
-  if (isNegated || field === 'offset' || field === 'partition' || field === 'time') return [];
+function requiredTexts({ field, isQuoted, operator, path, pattern, text }: Term): string[] {
+  if (field === 'offset' || field === 'partition' || field === 'time') return [];
   // A number has several spellings, and an index or null has no text.
   const isInJson = path.length > 0 && field !== 'header';
   const hasOtherForms = isInJson ? NUMBER.test(text) : operator === ':' && binaryFormsOf(text).length > 0;
