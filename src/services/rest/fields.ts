@@ -92,6 +92,11 @@ export class RawJson {
   constructor(readonly bytes: Buffer) {}
 }
 
+/** A valid key or value other than null, as `printJson` would print it. */
+export class CompactJson {
+  constructor(readonly bytes: Buffer) {}
+}
+
 /** The members of an object. Each getter returns null for a member that is absent or null. */
 export class Fields {
   readonly #members: JsonObject;
@@ -127,8 +132,8 @@ export class Fields {
     return this.#members.get(name) ?? null;
   }
 
-  /** For a member at one of the data paths of `parseInTurns`. */
-  data(name: string): JsonValue | RawJson {
+  /** For a member at one of the data paths of `parseInTurns`, or the data of `readPlainRecord`. */
+  data(name: string): JsonValue | RawJson | CompactJson {
     return this.value(name);
   }
 

@@ -9,10 +9,12 @@ import { LimitError, PayloadError } from '../../schema/errors';
 import type { SchemaType } from '../../schema/format';
 import { type Content, contentOf, FIRST_MESSAGE, readFrames, type SchemaName } from '../../schema/framing';
 import { type JsonValue, printJson } from '../../schema/json';
+import { QUOTE, verbatimStringEnd } from '../../schema/json-tokens';
 import type { LoadedSchema } from '../../schema/loaded-schema';
 import {
   bufferOf,
   convertInline,
+  decodeBase64,
   decodeValue,
   type Encoding,
   encodeValue,
@@ -21,7 +23,7 @@ import {
 import { printedLengthOf } from '../../text/json-size';
 import type { RestSchema, RestSchemas, TaskRunner } from './context';
 import { badRequest, RestError, RestErrorCode } from './errors';
-import { base64Of, Fields, nameOf, RawJson } from './fields';
+import { base64Of, CompactJson, Fields, nameOf, parseBody, RawJson } from './fields';
 import type { Pacer } from './pacer';
 
 /** v2 has a media type for each of these. */
@@ -85,7 +87,7 @@ export interface Datum {
   /** null for a format without one. */
   readonly schema: RestSchema | null;
   /** null is a null key or value in every format. */
-  readonly data: JsonValue | RawJson;
+  readonly data: JsonValue | RawJson | CompactJson;
   /** The size of the JSON that contains `data`. */
   readonly sizeBytes: number;
   /** For errors. */
@@ -93,12 +95,27 @@ export interface Datum {
 }
 
 /** Returns the payload without its frame. */
-export async function encode(
-  { data, format, path, schema, sizeBytes }: Datum,
+export function encode(datum: Datum, topic: string, runTask: TaskRunner): Buffer | null | Promise<Buffer> {
+  const { data, format } = datum;
+  if (data === null) return null;
+  if (!(data instanceof CompactJson)) return convert(data, datum, topic, runTask);
+  return plainPayloadOf(data, format) ?? convert(parseBody(data.bytes), datum, topic, runTask);
+}
+
+/** null if the data needs more than a copy. */
+function plainPayloadOf({ bytes }: CompactJson, format: Format): Buffer | null {
+  if (format === 'json') return bytes;
+  if (bytes[0] !== QUOTE || verbatimStringEnd(bytes, 1) < 0) return null;
+  if (format === 'string') return bytes.subarray(1, -1);
+  return format === 'binary' ? decodeBase64(bytes.toString('latin1', 1, bytes.length - 1)) : null;
+}
+
+async function convert(
+  data: JsonValue | RawJson,
+  { format, path, schema, sizeBytes }: Datum,
   topic: string,
   runTask: TaskRunner,
-): Promise<Buffer | null> {
-  if (data === null) return null;
+): Promise<Buffer> {
   const [encoding, indexes, parsed] = [encodingOf(format), FIRST_MESSAGE, schema?.parsed ?? null];
   try {
     let payload = convertInline(parsed, indexes, (codec, budget) =>
@@ -125,6 +142,8 @@ export async function encode(
     throw error;
   }
 }
+
+export const NO_HEADERS: readonly NewHeader[] = [];
 
 /** A header's name may be called `key`, as in Kafka's own API. */
 export async function headersOf(record: Fields, pacer: Pacer): Promise<readonly NewHeader[]> {

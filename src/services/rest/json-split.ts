@@ -14,7 +14,8 @@ const SLICE_BYTES = 16 * 1024;
 const CHARGED_TOGETHER = 64;
 const EMPTY = Buffer.alloc(0);
 
-const isBlank = (byte: number): boolean => byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09;
+export const isBlank = (byte: number): boolean =>
+  byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09;
 
 class Nesting {
   depth = 0;
@@ -180,6 +181,7 @@ export class ObjectStream {
   }
 
   #complete(last: Buffer): Buffer {
+    if (this.#sizeBytes === 0 && last.length <= this.objectSizeBytesMax) return last;
     this.#hold(last);
     const object = this.#buffer.subarray(0, this.#sizeBytes);
     this.#buffer = EMPTY;

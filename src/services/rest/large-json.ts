@@ -12,9 +12,9 @@ import { splitContainer, trimmed } from './json-split';
 import type { Pacer } from './pacer';
 
 /** Parsing this much takes at most 5 ms. */
-const SMALL_BYTES = 16 * 1024;
+export const SMALL_BYTES = 16 * 1024;
 /** Its values fit into the memory that every request has. */
-const UNCHARGED_BYTES = 512;
+export const UNCHARGED_BYTES = 512;
 /** The deepest field of a request is the value of a header. */
 const DEPTH_MAX = 3;
 /** As many headers as a read accepts. */

@@ -3,6 +3,7 @@
 import type { Acknowledgement } from '../../../client/produce/batching-producer';
 import type { ApiResponse } from '../../../http/api';
 import type { Framing } from '../../../text/framing-names';
+import { readPlainRecord } from '../compact-json';
 import type { RestSchema } from '../context';
 import { badRequest, RestError, RestErrorCode, restErrorFor, restErrorOf } from '../errors';
 import { Fields } from '../fields';
@@ -12,6 +13,7 @@ import {
   headersOf,
   JSON_TYPE,
   mediaTypeFor,
+  NO_HEADERS,
   type Side,
   schemaTypeOf,
   V2_FORMATS,
@@ -134,12 +136,13 @@ async function encodeAll(
   const pacer = new Pacer(turns);
   for (const [index, element] of elements.entries()) {
     if (pacer.isDue) await pacer.pause();
+    const plain = schemaTypeOf(format) === null ? readPlainRecord(element, 'data') : null;
     const fields = new Fields(
-      await parseInTurns(element, DATA_PATHS, pacer, request.memory),
+      plain ?? (await parseInTurns(element, DATA_PATHS, pacer, request.memory)),
       `records[${index}]`,
       RECORD_FIELDS,
     );
-    const bytesOf = (side: Side): Promise<Buffer | null> => {
+    const bytesOf = (side: Side): ReturnType<typeof encode> => {
       const data = fields.data(side);
       if (data !== null && schemas[side] === null && schemaTypeOf(format) !== null) {
         const errorCode =
@@ -153,12 +156,13 @@ async function encodeAll(
       );
     };
     const timestamp = fields.timestamp('timestamp') ?? defaults.nowMs;
-    let record = {
-      key: await bytesOf('key'),
-      value: await bytesOf('value'),
-      headers: await headersOf(fields, pacer),
-      timestamp,
-    };
+    // An await costs more than the rest of an ordinary record.
+    let key = bytesOf('key');
+    if (key instanceof Promise) key = await key;
+    let value = bytesOf('value');
+    if (value instanceof Promise) value = await value;
+    const headers = fields.value('headers') === null ? NO_HEADERS : await headersOf(fields, pacer);
+    let record = { key, value, headers, timestamp };
     for (const side of ['key', 'value'] as const)
       if (schemas[side] !== null) record = await framer.frame(record, side, schemas[side], framings[side]);
     writes.push({ record, partition: fields.integer('partition') ?? defaults.partition });

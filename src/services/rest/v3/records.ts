@@ -4,6 +4,7 @@ import type { Acknowledgement } from '../../../client/produce/batching-producer'
 import type { ApiResponse } from '../../../http/api';
 import { SMALL_BODY_BYTES } from '../../../http/api-exchange';
 import { TEXT_FACTOR } from '../../../http/memory';
+import { readPlainRecord } from '../compact-json';
 import type { RestSchemaVersion } from '../context';
 import { writeDenial } from '../denials';
 import { badRequest, RestError, RestErrorCode, restErrorFor, restErrorOf } from '../errors';
@@ -53,7 +54,8 @@ class Window {
 
   async parse(json: Buffer, path: string, known: readonly string[]): Promise<Fields> {
     return new Fields(
-      await parseInTurns(json, DATA_PATHS, this.#pacer, this.call.request.memory),
+      readPlainRecord(json, 'typed') ??
+        (await parseInTurns(json, DATA_PATHS, this.#pacer, this.call.request.memory)),
       path,
       known,
     );

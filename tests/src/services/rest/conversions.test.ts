@@ -242,7 +242,7 @@ describe('converting a record', () => {
         { format: 'json', schema: null, data: new RawJson(LONG), sizeBytes: LONG.length, path: 'value' },
         't',
         fail,
-      ),
+      ) as Promise<Buffer>,
       printerOf('json', accountOf(), fail)({ value: LONG }),
     ];
     expect(await Promise.all(results.map((result) => result.catch(({ errorCode }) => errorCode)))).toEqual(
