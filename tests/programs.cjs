@@ -65,6 +65,11 @@ const COMMANDS = {
       about: 'function calls, allocations and system calls for each request, against budgets',
     },
     table: { file: 'tests/bench/table.ts', build: true, about: 'CPU time and memory of consume --table' },
+    interfaces: {
+      file: 'tests/bench/interfaces/run.ts',
+      build: true,
+      about: 'pyralog produce against kcat; HTTP writes and searches against release 0.7.0',
+    },
     capacity: {
       file: 'tests/bench/capacity.ts',
       build: true,
@@ -226,6 +231,11 @@ const COMMANDS = {
     unauthenticated: {
       file: 'tests/fuzz/unauthenticated-run.ts',
       about: 'frames from clients that never authenticate',
+    },
+    'http-writes': {
+      file: 'tests/fuzz/http-writes.ts',
+      build: true,
+      about: 'records for the HTTP API, against release 0.7.0',
     },
     search: {
       file: 'tests/fuzz/search.ts',
