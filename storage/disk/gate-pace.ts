@@ -43,6 +43,8 @@ const EXTRA_FOR_MS = 2_000;
 const EXTRA_MS_MAX = 50;
 
 export interface Completion {
+  /** The reads of a group, or 1. */
+  readonly count: number;
   /** The bytes that it moved to or from the volume, or null if the page cache served it. */
   readonly sizeBytes: number | null;
   /** The time in the disk, and the time that the callback then waited for the event loop. */
@@ -87,10 +89,10 @@ export class Pace {
 
   /** Returns how long to rest if clients need the disk. */
   completed(completion: Completion, nowMs: number): number {
-    const { diskMs, sizeBytes } = completion;
+    const { count, diskMs, sizeBytes } = completion;
     this.#followTurns(completion, nowMs);
     if (sizeBytes === null) return 0;
-    const pieceCount = Math.max(1, sizeBytes / PIECE_SIZE_BYTES);
+    const pieceCount = Math.max(count, sizeBytes / PIECE_SIZE_BYTES);
     const sampleMs = Math.min(Math.max(0, diskMs - PROMPT_MS) / pieceCount, SAMPLE_FACTOR_MAX * this.#slowMs);
     this.#meanMs += (sampleMs - this.#meanMs) * Math.min(pieceCount * PIECE_WEIGHT, WEIGHT_MAX);
     if (this.#meanMs > this.#slowMs) this.#slowUntilMs = nowMs + SLOW_FOR_MS;

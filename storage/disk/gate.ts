@@ -45,7 +45,6 @@ export interface GatedWrite {
 export class DiskGate {
   readonly journal: JournalLoad;
   readonly #timers: Timers;
-  readonly #usage: ProcessUsage;
   readonly #awaitedReads: Lane;
   readonly #cachedReads: Lane;
   readonly #coldReads: Lane;
@@ -57,9 +56,8 @@ export class DiskGate {
   #isClosing = false;
 
   /** @param isBehind  Whether appends will soon have to wait for bulk writes. These then do not yield. */
-  constructor(timers: Timers, isBehind: () => boolean, usage = UNKNOWN_USAGE) {
+  constructor(timers: Timers, isBehind: () => boolean, usage: ProcessUsage = UNKNOWN_USAGE) {
     this.#timers = timers;
-    this.#usage = usage;
     this.journal = new JournalLoad(usage);
     const { journal } = this;
     const clock = new DiskClock(timers);
@@ -73,9 +71,10 @@ export class DiskGate {
       this.#hasClients(nowMs) && (isSlow(nowMs) || reads.isSlow(nowMs));
     const isSerial = (nowMs: number): boolean =>
       this.#isRemote && this.#hasClients(nowMs) && isSlow(nowMs) && !journal.isHeld;
-    this.#awaitedReads = lane(new Pace(journal, 'reads'));
-    this.#cachedReads = lane(reads, { isYielding: readsYield });
-    this.#coldReads = lane(reads, { isYielding: readsYield, rest });
+    const deviceBytes = (): number => usage.deviceReadBytes();
+    this.#awaitedReads = lane(new Pace(journal, 'reads'), { deviceBytes });
+    this.#cachedReads = lane(reads, { deviceBytes, isYielding: readsYield });
+    this.#coldReads = lane(reads, { deviceBytes, isYielding: readsYield, rest });
     // These reach the volume only to read an evicted last page. Their callers limit them by `extraWriteCount`.
     this.#bufferedWrites = lane(new Pace(journal, 'writes'), { isSerial, width: Number.POSITIVE_INFINITY });
     this.#durableWrites = lane(writes, {
@@ -130,14 +129,14 @@ export class DiskGate {
     const isCached = read.isCached === true && !this.#isNearMiss(file, position);
     const lane = isAwaited === true ? this.#awaitedReads : isCached ? this.#cachedReads : this.#coldReads;
     let piece = into;
-    let countedBytes = 0;
     lane.submit({
+      // On a slow disk, cold reads that the system has read ahead say nothing about the next ones.
+      groupedSizeBytes: isCached || !this.#coldReads.isYielding ? into.length - from : undefined,
       start: (ended) => {
         const { isYielding } = lane;
         // The system evicts the oldest pages first, so what follows a cached piece is cached too.
         const isWhole = !isYielding || (isCached && from > 0);
         piece = into.subarray(from, isWhole ? into.length : from + PIECE_SIZE_BYTES);
-        countedBytes = this.#usage.deviceReadBytes();
         const next: Done<number> = (error, sizeBytes) => {
           ended();
           if (error !== null) return done(error, sizeBytes);
@@ -147,8 +146,8 @@ export class DiskGate {
         };
         file.read(position, piece, next, isCached && !isYielding ? blocking : undefined);
       },
-      movedSizeBytes: (diskMs) => {
-        const sizeBytes = this.#fetchedSizeBytes(countedBytes, piece.length, diskMs);
+      movedSizeBytes: (diskMs, deviceBytes) => {
+        const sizeBytes = deviceBytes ?? (this.#suggestsMiss(diskMs) ? piece.length : 0);
         if (sizeBytes === 0) return null;
         this.#misses.set(file, { position, atMs: this.#timers.nowMs() });
         return sizeBytes;
@@ -162,11 +161,9 @@ export class DiskGate {
     return Math.abs(position - miss.position) < NEAR_SIZE_BYTES;
   }
 
-  /** What a read has made the system fetch from the volume. Only its time can tell where the system does not count that. */
-  #fetchedSizeBytes(countedBeforeBytes: number, sizeBytes: number, diskMs: number): number {
-    const countedBytes = this.#usage.deviceReadBytes();
-    if (countedBytes > 0) return countedBytes - countedBeforeBytes;
-    return diskMs >= (this.#isRemote ? REMOTE_ROUND_TRIP_MS : PROMPT_MS) ? sizeBytes : 0;
+  /** Where the system does not count what it fetches from the volume, only the time of a read can tell. */
+  #suggestsMiss(diskMs: number): boolean {
+    return diskMs >= (this.#isRemote ? REMOTE_ROUND_TRIP_MS : PROMPT_MS);
   }
 
   /**

@@ -20,7 +20,7 @@ import { walkBatches } from './batch-walk';
 import { EntryReader, type EntryReaderOwner, quarantineError, unlessGone } from './entry-read';
 import { proveFile } from './file-proof';
 import { HeadReader } from './head-read';
-import type { ReadAhead } from './read-ahead';
+import type { AheadBytes, ReadAhead } from './read-ahead';
 import type { ReadBuffers } from './read-buffers';
 import { RowFiles } from './row-file';
 import { findBatchOfMaxTimestamp, findByTimestamp } from './time-lookup';
@@ -37,12 +37,14 @@ const BLOCKING_SIZE_BYTES_MAX = 524_288;
 /** Each batch of a compacted segment is also compared with its row, and that many take a few milliseconds. */
 const COMPACTED_PIECE_BATCHES = 2_048;
 
-/** A finished read of a data file: `sizeBytes` from `from` on. The file can be read up to `end`. */
+/** A finished read of a data file: `bytes`, which are a part of `buffer`, from `from` on. The file can be read up to `end`. */
 interface DataRead {
   readonly from: Border;
   readonly end: number;
   readonly buffer: Buffer;
-  readonly sizeBytes: number;
+  readonly bytes: Buffer;
+  /** If they were read ahead: all that was, which may be more. */
+  readonly ahead: AheadBytes | null;
   /** The request wants more than one read returns. */
   readonly isPart: boolean;
   readonly nowMs: number;
@@ -102,7 +104,8 @@ export class LogFileReader implements LogReader {
     this.rows = new RowFiles(files, gate);
     const parts: EntryReaderOwner = {
       rows: this.rows,
-      readBytes: (log, segment, position, into, done) => this.#readBytes(log, segment, position, into, done),
+      readBytes: (log, segment, position, into, done) =>
+        this.#readBytes(log, segment, position, into, blocking, done),
       damaged: (log, offset, error) => owner.damaged(log, offset, error),
     };
     this.#entries = new EntryReader(parts);
@@ -311,22 +314,34 @@ export class LogFileReader implements LogReader {
     this.#ahead.take(segment, from.position, (ahead) => {
       if (ahead === null) return this.#readData(log, segment, from, 0, request, done, aheadSizeBytes);
       const { buffer } = ahead;
-      const sizeBytes = Math.min(ahead.sizeBytes, wantedSizeBytes);
+      const bytes = ahead.bytes.subarray(0, wantedSizeBytes);
+      const sizeBytes = bytes.length;
       const nowMs = this.#owner.nowMs();
       const isChecked =
         ahead.isChecked && segment.checked.has(from.position, from.position + sizeBytes, nowMs);
       const isPart = sizeBytes < wantedSizeBytes;
       log.files.readMs = nowMs;
-      const read = { from, end, buffer, sizeBytes, isPart, nowMs, isChecked, aheadSizeBytes };
+      const read = { from, end, buffer, bytes, ahead, isPart, nowMs, isChecked, aheadSizeBytes };
       this.#respondWithRows(log, segment, read, request, done);
     });
   }
 
-  #readAhead(log: Log, segment: Segment, position: number, sizeBytes: number): void {
+  /** Prepares the read that follows the first `usedSizeBytes` of `read`. */
+  #readAhead(log: Log, segment: Segment, read: DataRead, usedSizeBytes: number): void {
+    const { ahead, end, from } = read;
+    const position = from.position + usedSizeBytes;
+    const nextSizeBytes = Math.min(read.aheadSizeBytes, end - position);
+    if (nextSizeBytes <= 0) return;
+    if (ahead !== null && ahead.bytes.length - usedSizeBytes >= nextSizeBytes) {
+      const { buffer, bytes, isChecked } = ahead;
+      return this.#ahead.keep(segment, position, { buffer, bytes: bytes.subarray(usedSizeBytes), isChecked });
+    }
     // Bytes that are in memory need no read-ahead.
-    if (sizeBytes <= 0 || position >= (segment.extents[0]?.from ?? Infinity)) return;
+    if (position >= (segment.extents[0]?.from ?? Infinity)) return;
+    const sizeBytes = Math.min(this.#ahead.sizeBytesFor(nextSizeBytes), end - position);
+    // No client waits for these bytes yet, so their read never blocks the event loop.
     this.#ahead.begin(segment, position, sizeBytes, (into, done) =>
-      this.#readBytes(log, segment, position, into, (error) =>
+      this.#readBytes(log, segment, position, into, undefined, (error) =>
         done(
           error === null ? segment.checked.has(position, position + sizeBytes, this.#owner.nowMs()) : null,
         ),
@@ -356,7 +371,7 @@ export class LogFileReader implements LogReader {
     if (sizeBytes <= 0) return this.#readNext(log, segment, request, done);
     const buffer = this.#buffers.take(sizeBytes);
     const bytes = buffer.subarray(0, sizeBytes);
-    this.#readBytes(log, segment, from.position, bytes, (error, isFromMemory) => {
+    this.#readBytes(log, segment, from.position, bytes, this.#blocking, (error, isFromMemory) => {
       if (error !== null) {
         this.#buffers.give(buffer);
         return this.#failed(log, segment, request, error, done);
@@ -364,7 +379,7 @@ export class LogFileReader implements LogReader {
       const nowMs = this.#owner.nowMs();
       if (!isFromMemory) log.files.readMs = nowMs;
       const isChecked = isFromMemory || segment.checked.has(from.position, from.position + sizeBytes, nowMs);
-      const read = { from, end, buffer, sizeBytes, isPart, nowMs, isChecked, aheadSizeBytes };
+      const read = { from, end, buffer, bytes, ahead: null, isPart, nowMs, isChecked, aheadSizeBytes };
       this.#respondWithRows(log, segment, read, request, done);
     });
   }
@@ -377,9 +392,9 @@ export class LogFileReader implements LogReader {
     request: ReadRequest,
     done: LogDone<ReadResult>,
   ): void {
-    const { from, buffer, sizeBytes, isChecked } = read;
+    const { from, buffer, bytes, isChecked } = read;
     if (isChecked || !segment.isCompacted) return this.#response(log, segment, read, null, request, done);
-    this.rows.readOfBatches(segment, from, from.position + sizeBytes, (error, rows) => {
+    this.rows.readOfBatches(segment, from, from.position + bytes.length, (error, rows) => {
       if (error === null) return this.#response(log, segment, read, rows, request, done);
       this.#buffers.give(buffer);
       this.#failed(log, segment, request, error, done);
@@ -395,9 +410,9 @@ export class LogFileReader implements LogReader {
     request: ReadRequest,
     done: LogDone<ReadResult>,
   ): void {
-    const { from, end, buffer, sizeBytes, nowMs, isChecked } = read;
+    const { from, end, buffer, bytes, nowMs, isChecked } = read;
     const left = end - from.position;
-    const bytes = buffer.subarray(0, sizeBytes);
+    const sizeBytes = bytes.length;
     const { offset, endOffset, sizeBytesMax, atLeastOne } = request;
     const hasHoles = segment.isCompacted;
     // The epochs of the log no longer cover batches that were truncated during the read.
@@ -442,11 +457,12 @@ export class LogFileReader implements LogReader {
     }
     if (!isChecked) segment.checked.add(from.position + walk.from, from.position + walk.to, nowMs);
     segment.addCursor({ offset: walk.nextOffset, position: from.position + walk.to, slot: rows?.slot });
-    const found = this.#resultOf(bytes.subarray(walk.from, walk.to), buffer);
     const rest = { ...request, offset: walk.nextOffset };
+    // This comes first, because the result may give the buffer back at once.
+    if (!read.isPart && walk.damage === null && rest.offset < endOffset && !segment.isDropped)
+      this.#readAhead(log, segment, read, walk.to);
+    const found = this.#resultOf(bytes.subarray(walk.from, walk.to), buffer);
     if (read.isPart) return this.#readOn(log, found, rest, done);
-    if (walk.damage === null && rest.offset < endOffset && !segment.isDropped)
-      this.#readAhead(log, segment, from.position + walk.to, Math.min(read.aheadSizeBytes, left - walk.to));
     done(null, this.#withTail(log, found, rest));
   }
 
@@ -531,16 +547,18 @@ export class LogFileReader implements LogReader {
     segment: Segment,
     position: number,
     into: Buffer,
+    blocking: BlockingLimit | undefined,
     done: (error: Error | null, isFromMemory: boolean) => void,
   ): void {
     if (copyFromExtents(segment, position, into)) return done(null, true);
-    const read = (): void => this.#readFileBytes(segment, position, into, (error) => done(error, false));
+    const read = (): void =>
+      this.#readFileBytes(segment, position, into, blocking, (error) => done(error, false));
     if (segment.isNew || segment.isProven) return read();
     proveFile(
       log,
       segment,
       this.rows,
-      (_segment, from, bytes, then) => this.#readFileBytes(segment, from, bytes, then),
+      (_segment, from, bytes, then) => this.#readFileBytes(segment, from, bytes, blocking, then),
       (error) => (error === null ? read() : done(error, false)),
     );
   }
@@ -549,10 +567,11 @@ export class LogFileReader implements LogReader {
     segment: Segment,
     position: number,
     into: Buffer,
+    limit: BlockingLimit | undefined,
     done: (error: Error | null) => void,
   ): void {
     const isCached = segment.checked.has(position, position + into.length, this.#owner.nowMs());
-    const blocking = isCached && into.length <= BLOCKING_SIZE_BYTES_MAX ? this.#blocking : undefined;
+    const blocking = isCached && into.length <= BLOCKING_SIZE_BYTES_MAX ? limit : undefined;
     this.files.use(segment.dataPath, false, (openError, file) => {
       if (openError !== null) return done(readFailure(openError));
       const read: Done<number> = (error, sizeBytes) => {

@@ -10,13 +10,18 @@ import { bufferSizeBytesFor, type ReadBuffers } from './read-buffers';
 
 /** Unclaimed bytes are dropped after this time, or at most twice as long. */
 const KEPT_MS = 2_000;
+/** Other reads queue behind those that are running. */
+export const RUNNING_COUNT_MAX = 64;
 /** Limits the search for a read. */
-const COUNT_MAX = 64;
+const SEGMENT_COUNT_MAX = 64;
+/** A smaller read costs more than its bytes, so a consumer that takes little at a time gets several fetches from one. */
+const AHEAD_SIZE_BYTES_MIN = 131_072;
 
 export interface AheadBytes {
   /** From `ReadBuffers`; the reader that takes the bytes gives it back. */
   readonly buffer: Buffer;
-  readonly sizeBytes: number;
+  /** A part of `buffer`. */
+  readonly bytes: Buffer;
   /** They were read from a range that needs no check. That holds only if it still needs none. */
   readonly isChecked: boolean;
 }
@@ -38,8 +43,9 @@ export class ReadAhead {
   readonly #sizeBytesMax: number;
   readonly #timers: LogStoreOptions['timers'];
   /** Reads that no reader has taken. */
-  readonly #reads: Ahead[] = [];
+  readonly #reads = new Map<Segment, Ahead[]>();
   #sizeBytes = 0;
+  #runningCount = 0;
   #timer: { cancel(): void } | null = null;
   #isStopped = false;
 
@@ -49,27 +55,25 @@ export class ReadAhead {
     this.#timers = timers;
   }
 
+  /** How much to read for a consumer that wants `sizeBytes` next. The last quarter of the memory is not spent on more. */
+  sizeBytesFor(sizeBytes: number): number {
+    const hasRoom = this.#sizeBytes + AHEAD_SIZE_BYTES_MIN <= 0.75 * this.#sizeBytesMax;
+    return hasRoom ? Math.max(sizeBytes, AHEAD_SIZE_BYTES_MIN) : sizeBytes;
+  }
+
   /** Does nothing when memory is short: responses have priority. */
   begin(segment: Segment, position: number, sizeBytes: number, fill: Fill): void {
-    const isFull =
-      this.#reads.length === COUNT_MAX ||
-      this.#sizeBytes + bufferSizeBytesFor(sizeBytes) > this.#sizeBytesMax;
-    if (isFull || this.#buffers.isFull || this.#isStopped) return;
+    if (this.#runningCount === RUNNING_COUNT_MAX || !this.#admits(segment, bufferSizeBytesFor(sizeBytes)))
+      return;
     const buffer = this.#buffers.take(sizeBytes);
-    const read: Ahead = {
-      segment,
-      position,
+    const read = this.#add(segment, position, {
       buffer,
-      sizeBytes,
+      bytes: buffer.subarray(0, sizeBytes),
       isChecked: false,
-      isRead: false,
-      isOld: false,
-      taker: null,
-    };
-    this.#reads.push(read);
-    this.#sizeBytes += buffer.length;
-    if (this.#timer === null) this.#watch();
-    fill(buffer.subarray(0, sizeBytes), (isChecked) => {
+    });
+    this.#runningCount++;
+    fill(read.bytes, (isChecked) => {
+      this.#runningCount--;
       read.isRead = true;
       read.isChecked = isChecked === true;
       if (read.taker === null) {
@@ -82,12 +86,19 @@ export class ReadAhead {
     });
   }
 
+  /** Keeps the bytes at `position` that a reader has taken and not used. The reader still gives the buffer back. */
+  keep(segment: Segment, position: number, rest: AheadBytes): void {
+    if (!this.#admits(segment, rest.buffer.length)) return;
+    this.#buffers.share(rest.buffer);
+    this.#add(segment, position, rest).isRead = true;
+  }
+
   /**
    * Hands over the bytes read ahead at `position` as soon as they are available. `taker` gets null if there
    * are none or the read failed; the caller then does its own read, which reports the error.
    */
   take(segment: Segment, position: number, taker: (bytes: AheadBytes | null) => void): void {
-    const read = this.#reads.find((each) => each.segment === segment && each.position === position);
+    const read = this.#reads.get(segment)?.find((each) => each.position === position);
     if (read === undefined) return taker(null);
     this.#remove(read);
     if (read.isRead) taker(read);
@@ -98,15 +109,37 @@ export class ReadAhead {
     this.#isStopped = true;
     this.#timer?.cancel();
     this.#timer = null;
-    for (const read of this.#reads.filter(({ isRead }) => isRead)) this.#giveUp(read);
+    for (const read of this.#all()) if (read.isRead) this.#giveUp(read);
+  }
+
+  #admits(segment: Segment, bufferSizeBytes: number): boolean {
+    if (this.#buffers.isFull || this.#isStopped) return false;
+    const count = this.#reads.get(segment)?.length ?? 0;
+    return count < SEGMENT_COUNT_MAX && this.#sizeBytes + bufferSizeBytes <= this.#sizeBytesMax;
+  }
+
+  #add(segment: Segment, position: number, { buffer, bytes, isChecked }: AheadBytes): Ahead {
+    const read = { segment, position, buffer, bytes, isChecked, isRead: false, isOld: false, taker: null };
+    const others = this.#reads.get(segment);
+    if (others === undefined) this.#reads.set(segment, [read]);
+    else others.push(read);
+    this.#sizeBytes += buffer.length;
+    if (this.#timer === null) this.#watch();
+    return read;
+  }
+
+  #all(): readonly Ahead[] {
+    return [...this.#reads.values()].flat();
   }
 
   #watch(): void {
     this.#timer = this.#timers.after(KEPT_MS, () => {
       this.#timer = null;
-      for (const read of this.#reads.filter(({ isOld, isRead }) => isOld && isRead)) this.#giveUp(read);
-      for (const read of this.#reads) read.isOld = true;
-      if (this.#reads.length > 0) this.#watch();
+      for (const read of this.#all()) {
+        if (read.isOld && read.isRead) this.#giveUp(read);
+        read.isOld = true;
+      }
+      if (this.#reads.size > 0) this.#watch();
     });
   }
 
@@ -116,7 +149,9 @@ export class ReadAhead {
   }
 
   #remove(read: Ahead): void {
-    this.#reads.splice(this.#reads.indexOf(read), 1);
+    const reads = this.#reads.get(read.segment)!;
+    if (reads.length === 1) this.#reads.delete(read.segment);
+    else reads.splice(reads.indexOf(read), 1);
     this.#sizeBytes -= read.buffer.length;
   }
 }

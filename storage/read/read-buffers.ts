@@ -24,6 +24,8 @@ export function bufferSizeBytesFor(sizeBytes: number): number {
 
 export class ReadBuffers {
   readonly #free = new Map<number, Buffer[]>();
+  /** The number of holders beyond the first. */
+  readonly #shares = new Map<Buffer, number>();
   readonly #usedSizeBytesMax: number;
   readonly #timers: LogStoreOptions['timers'];
   #timer: { cancel(): void } | null = null;
@@ -59,7 +61,16 @@ export class ReadBuffers {
     return kept;
   }
 
+  /** Adds a holder of a buffer in use. It is free when each has given it back. */
+  share(buffer: Buffer): void {
+    this.#shares.set(buffer, (this.#shares.get(buffer) ?? 0) + 1);
+  }
+
   give(buffer: Buffer): void {
+    const shareCount = this.#shares.get(buffer);
+    if (shareCount === 1) this.#shares.delete(buffer);
+    else if (shareCount !== undefined) this.#shares.set(buffer, shareCount - 1);
+    if (shareCount !== undefined) return;
     const size = buffer.length;
     this.#usedSizeBytes -= size;
     // The last buffers may come back after `stop`, which must not start a timer again.

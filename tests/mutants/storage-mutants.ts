@@ -369,8 +369,8 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     name: 'hands out bytes that were read ahead for another place',
     rule: 'buffers have one owner',
     file: 'storage/read/read-ahead.ts',
-    find: 'each.segment === segment && each.position === position',
-    replace: 'each.segment === segment',
+    find: '(each) => each.position === position',
+    replace: '() => true',
     simulation,
   },
   {

@@ -54,15 +54,20 @@ export function nodeHost(disk: Disk, { codecThreadCount, heapBytes } = nodeMemor
     }),
     heapLimitBytes: () => heapBytes,
     processUsage: {
-      // Linux counts blocks of 512 bytes. Other systems count operations, and Windows includes cached ones.
-      deviceReadBytes: () =>
-        process.platform === 'linux' ? 512 * (process.resourceUsage?.().fsRead ?? 0) : 0,
+      deviceReadBytes,
       idleMs: () => performance.eventLoopUtilization?.().idle ?? 0,
     },
     cpuQuota: () => cgroupCpuQuota(),
     endOfTurn: turns.endOfTurn,
     afterCall: turns.afterCall,
   };
+}
+
+/** Linux counts blocks of 512 bytes. Other systems count operations, and Windows includes cached ones. */
+function deviceReadBytes(): number {
+  const usage = process.platform === 'linux' ? process.resourceUsage?.() : undefined;
+  // A process that has found everything in the page cache has read nothing. Its writes show that the system counts.
+  return usage === undefined ? 0 : 512 * usage.fsRead + Math.min(usage.fsWrite, 1);
 }
 
 export function nodeClock(): MonotonicClock {

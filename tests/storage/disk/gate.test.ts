@@ -58,6 +58,29 @@ class Bench {
     return startsMs;
   }
 
+  /** Reads 16 KiB from each of 300 files. Returns the most reads that were in the disk at once. */
+  readMany(tookMs: number, isEvicted: boolean, hints: Partial<GatedRead> = {}): number {
+    let [runningCount, mostCount, doneCount] = [0, 0, 0];
+    for (let left = 300; left > 0; left--) {
+      const file: DiskFile = Object.create(this.file);
+      file.read = (_position, { length }, done) => {
+        mostCount = Math.max(mostCount, ++runningCount);
+        if (isEvicted) this.deviceReadBytes += length;
+        this.queue.after(tookMs, () => {
+          runningCount--;
+          done(null, length);
+        });
+      };
+      this.gate.read(file, { position: 0, into: Buffer.alloc(16 << 10), ...hints }, () => doneCount++);
+    }
+    for (let left = 100_000; left > 0 && doneCount < 300; left--) {
+      this.gate.journal.activeUntilMs = this.queue.nowMs + 1_000;
+      this.queue.pass(1);
+    }
+    expect(doneCount).toBe(300);
+    return mostCount;
+  }
+
   /** Clients write at this rate for a second. */
   produce(megabytes: number): void {
     this.queue.pass(1_000);
@@ -86,6 +109,18 @@ test.each([
   expect(bench.gate.isResting).toBe(expected.at(-1)! > 5);
   bench.queue.pass(100);
   expect(startsMs).toEqual(expected);
+});
+
+test.each([
+  ['a local disk gets 48 cached ones', 0.5, 1, false, { isCached: true }, 48],
+  ['a local disk gets 48 cold ones', 0.5, 1, true, {}, 48],
+  ['a local disk gets 3 that fill a piece', 0.5, 1, false, { into: Buffer.alloc(200_000) }, 3],
+  ['a disk that turns out to be slow gets 3', 0.5, 10, true, {}, 3],
+  ['a network volume gets 16 cached ones', 2, 1, false, { isCached: true }, 16],
+  ['a network volume gets 1 that was evicted', 2, 2, true, { isCached: true }, 1],
+  ['a network volume gets 1 cold one, even if it was read ahead', 2, 1, false, {}, 1],
+])('of many small reads, %s at a time', (_, roundTripMs, tookMs, isEvicted, hints, count) => {
+  expect(new Bench([], roundTripMs).readMany(tookMs, isEvicted, hints)).toBe(count);
 });
 
 test('rests shrink while the journal is prompt, and grow when it is late', () => {

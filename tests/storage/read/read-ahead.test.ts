@@ -1,6 +1,7 @@
 import { Segment } from '../../../storage/log/segment';
-import { type Fill, ReadAhead } from '../../../storage/read/read-ahead';
+import { type Fill, ReadAhead, RUNNING_COUNT_MAX } from '../../../storage/read/read-ahead';
 import { ReadBuffers } from '../../../storage/read/read-buffers';
+import { SeededRandom } from '../../sim/random';
 import {
   batchEntry,
   closeStore,
@@ -17,13 +18,13 @@ const KEY = { topicId: TOPIC, partition: 0 };
 const PATH = `logs/${TOPIC}-0/0000000001.data`;
 
 /** Eight batches of one size that only the data file has. */
-function oldRecords(unsentSizeBytesMax = 64 << 20) {
+function oldRecords(unsentSizeBytesMax = 64 << 20, valueSizeBytes = 200_000) {
   const { disk, queue } = memoryDisk();
   const { store: first } = openStore(disk, queue);
   const written = first.create(KEY, LOG_CONFIG);
   const batches: Buffer[] = [];
   for (const fill of 'abcdefgh') {
-    const entry = batchEntry(written, { valueSizeBytes: 200_000, fill });
+    const entry = batchEntry(written, { valueSizeBytes, fill });
     batches.push(entry.bytes);
     written.append([entry]);
   }
@@ -47,7 +48,7 @@ function oldRecords(unsentSizeBytesMax = 64 << 20) {
     queue.settle();
     return { got, reads: calls.map((call) => Number(call.replace('read at ', '')) / size) };
   };
-  return { disk, queue, store, events, log, size, read };
+  return { batches, disk, queue, store, events, log, size, read };
 }
 
 test('from its second read on, a consumer finds the next batches in memory; nothing is read twice', () => {
@@ -58,6 +59,51 @@ test('from its second read on, a consumer finds the next batches in memory; noth
     { got: [4, 5], reads: [6] },
     { got: [6, 7], reads: [] },
   ]);
+});
+
+test('a consumer that takes little at a time gets several fetches from one read', () => {
+  const { read } = oldRecords(64 << 20, 30_000);
+  read(0);
+  const all = [1, 2, 3, 4, 5, 6, 7].map((offset) => read(offset));
+  expect(all.flatMap(({ got }) => got)).toEqual([1, 2, 3, 4, 5, 6, 7]);
+  expect(all.map(({ reads }) => reads)).toEqual([[1, 2], [], [], [], [6], [], []]);
+});
+
+test('with little memory, only the next fetch is read ahead', () => {
+  const { read } = oldRecords(600_000, 30_000);
+  read(0);
+  expect([1, 2, 3].map((offset) => read(offset).reads)).toEqual([[1, 2], [3], [4]]);
+});
+
+test.each([
+  ['plenty of', 64 << 20],
+  ['scarce', 1 << 20],
+])('with %s memory, responses that share a read keep their bytes until each is released', (_, sizeBytes) => {
+  const { batches, log, queue, size } = oldRecords(sizeBytes, 30_000);
+  for (let seed = 1; seed <= 30; seed++) {
+    const random = new SeededRandom(seed);
+    const offsets = [0, 0, 0];
+    const held: (() => void)[] = [];
+    for (let step = 0; step < 40; step++) {
+      const reader = random.below(offsets.length);
+      const offset = offsets[reader]!;
+      const count = Math.min(1 + random.below(2), batches.length - offset);
+      offsets[reader] = (offset + count) % batches.length;
+      log.read(
+        { offset, endOffset: log.endOffset, sizeBytesMax: count * size, atLeastOne: true },
+        (_, result) =>
+          held.push(() => {
+            const expected = Buffer.concat(batches.slice(offset, offset + count));
+            expect([seed, Buffer.concat(result.buffers).equals(expected)]).toEqual([seed, true]);
+            result.release();
+          }),
+      );
+      queue.settle();
+      if (random.below(3) > 0) held.splice(random.below(held.length), 1)[0]!();
+      if (random.below(20) === 0) queue.pass(4_000);
+    }
+    for (const checkAndRelease of held) checkAndRelease();
+  }
 });
 
 test('a reader that jumps causes no read ahead', () => {
@@ -114,12 +160,12 @@ test('damage in bytes that were read ahead is found when they are asked for', ()
 describe('memory', () => {
   const segment = new Segment({ directory: 'logs/t-0' }, 1, 1, 0);
 
-  /** One read in flight, whose buffer is all that may be in use. */
-  function reading() {
+  /** One read in flight, whose buffer is by default all that may be in use. */
+  function reading(sizeBytesMax = 16_384) {
     const queue = new Queue();
     const timers = { nowMs: () => queue.nowMs, after: queue.after };
-    const buffers = new ReadBuffers(16_384, timers);
-    const ahead = new ReadAhead(buffers, 16_384, timers);
+    const buffers = new ReadBuffers(sizeBytesMax, timers);
+    const ahead = new ReadAhead(buffers, sizeBytesMax, timers);
     const ends: Parameters<Fill>[1][] = [];
     ahead.begin(segment, 7, 10_000, (_into, done) => ends.push(done));
     return { ahead, buffers, end: ends[0]!, queue };
@@ -133,6 +179,35 @@ describe('memory', () => {
     for (const { end } of [early, late]) end(null);
     late.ahead.take(segment, 7, (bytes) => taken.push(bytes));
     expect([taken, early.buffers.isFull, late.buffers.isFull]).toEqual([[null, null], false, false]);
+  });
+
+  test('a buffer whose rest is kept stays in use until both holders have given it back', () => {
+    const { ahead, buffers, end, queue } = reading(1 << 20);
+    end(true);
+    ahead.take(segment, 7, (taken) => {
+      const other = buffers.take(16_384);
+      buffers.give(other);
+      ahead.keep(segment, 8, taken!);
+      buffers.give(taken!.buffer);
+      expect(buffers.take(16_384)).toBe(other);
+      queue.pass(4_000);
+      expect(buffers.take(16_384)).toBe(taken!.buffer);
+    });
+    expect.assertions(2);
+  });
+
+  test('only running reads are limited in number, so each of many partitions can have its bytes', () => {
+    const { ahead, end } = reading(1 << 30);
+    end(true);
+    const ends: Parameters<Fill>[1][] = [];
+    const counts = [1, 2].map((round) => {
+      for (let at = 0; at < 100; at++) {
+        const other = new Segment({ directory: `logs/t-${at}` }, round, 1, 0);
+        ahead.begin(other, 0, 1, (_into, done) => ends.push(done));
+      }
+      return ends.splice(0).map((each) => each(true)).length;
+    });
+    expect(counts).toEqual([RUNNING_COUNT_MAX, RUNNING_COUNT_MAX]);
   });
 
   test('the buffer of a read in flight comes back only when it ends, however late and after a stop', () => {
