@@ -12,15 +12,18 @@ const SHARE_OF_FREE = 1 / 8;
 const SHARE_BYTES_MIN = 64 * 1024;
 /** Reserved at least while a fetch reads, because the read of a file may begin before the wanted batch. */
 const READING_BYTES = 256 * 1024;
+/** What each further read of a fetch may need beyond its batches, for the same reason. */
+const OVERLAPPING_READ_BYTES = 128 * 1024;
 /** Larger reservations leave the rest of the limit to small ones, which therefore do not wait behind large batches. */
 const LARGE_SHARE_MAX = 7 / 8;
 /** Well below the request timeouts of clients. */
 const WAIT_MS_MAX = 5_000;
 /**
- * Partitions are read one after the other, and each read from a file takes a turn of the event loop or more. On a busy
- * broker, a response with a thousand partitions would take longer than its client's request timeout and session.
+ * On a slow disk, a response with a thousand partitions would take longer than its client's request timeout and session.
  */
 const READING_MS_MAX = 2_000;
+/** The reads that are running at this time may take as long again. */
+const OVERLAPPING_MS_MAX = READING_MS_MAX / 2;
 const EVICTION_INTERVAL_MS = 100;
 /** Checks are counted instead of time, so that a stall of the broker is not blamed on its clients. */
 const IDLE_CHECK_COUNT = 5;
@@ -94,6 +97,13 @@ export class FetchMemory {
     this.#account.add(sizeBytes - reservedBytes);
     reservation.reservedBytes = sizeBytes;
     return true;
+  }
+
+  /** Like `maybeReserve`, for memory that only saves time: it never lies outside the limit, or passes a response that waits. */
+  maybeReserveSpare(reservation: Reservation, sizeBytes: number): boolean {
+    if (sizeBytes <= reservation.reservedBytes) return true;
+    const isSpare = this.#account.waiters.size === 0 && this.#fits(sizeBytes, reservation.reservedBytes);
+    return isSpare && this.maybeReserve(reservation, sizeBytes);
   }
 
   /** Sets a reservation to the size that is really in use, and passes the rest on to those that wait. */
@@ -206,6 +216,15 @@ export class ResponseBudget implements Reservation {
     this.leftBytes = 0;
     return false;
   };
+
+  /** Whether `count` reads may run at the same time, which return at most `sizeBytes` that have not been added. */
+  admitsReads(count: number, sizeBytes: number): boolean {
+    if (this.memory.host.monotonic.nowMs() - this.#firstReadMs >= OVERLAPPING_MS_MAX) return false;
+    const neededBytes = sizeBytes + count * OVERLAPPING_READ_BYTES;
+    return (
+      neededBytes <= this.leftBytes && this.memory.maybeReserveSpare(this, this.#readBytes + neededBytes)
+    );
+  }
 
   /** Also for an empty read, which may have taken as long. */
   add(sizeBytes: number): void {

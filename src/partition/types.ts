@@ -269,7 +269,7 @@ export interface Partition {
   triggerWatches(): void;
   /** Adds the fetches that have left this partition out to `traffic`, without waiting for the end of their watches. */
   countIdleFetches(): void;
-  /** Bytes that a fetch at `offset` could return now, without a read: compared with min_bytes. */
+  /** The most bytes that a fetch at `offset` could return now. It needs no read, and is exact for recent offsets. */
   readableSizeBytes(offset: number, isolation: Isolation): number;
   /** Oldest first; empty on a broker without a replica. */
   readonly segments: readonly SegmentInfo[];

@@ -44,3 +44,13 @@ export function handleFetch(
     response,
   };
 }
+
+/** After a clean restart, reads go to the disk. */
+export async function withColdLogs({ broker, restart, world }: SimulatedBroker): Promise<SimulatedBroker> {
+  let isStopped = false;
+  void broker.stop().then(() => {
+    isStopped = true;
+  });
+  await elapseUntil(world, () => isStopped);
+  return restart('process');
+}

@@ -1,9 +1,9 @@
 // How the limits of a request and the fetch memory decide what a Fetch returns, and when.
-import { elapse, elapseUntil } from '../../../support/memory-client';
+import { elapse } from '../../../support/memory-client';
 import { type SimulatedBroker, startSimulatedBroker } from '../../../support/simulated-broker';
 import { batch, createTopic, produceTo, texts } from '../../../support/topics';
 import { startTransactionBroker, TransactionalWriter } from '../../../support/transactions';
-import { type FetchFields, handleFetch } from './handle';
+import { type FetchFields, handleFetch, withColdLogs } from './handle';
 
 const KIB = 1024;
 /** A response gets 112 KiB of it. */
@@ -16,16 +16,6 @@ async function brokerWith(sizes: readonly number[], settings: Record<string, str
   for (const [partition, size] of sizes.entries())
     if (size > 0) await produceTo(broker, 't', batch([{ value: Buffer.alloc(size * KIB) }]), { partition });
   return broker;
-}
-
-/** After a clean restart, reads go to the disk. */
-async function withColdLogs({ broker, restart, world }: SimulatedBroker): Promise<SimulatedBroker> {
-  let isStopped = false;
-  void broker.stop().then(() => {
-    isStopped = true;
-  });
-  await elapseUntil(world, () => isStopped);
-  return restart('process');
 }
 
 const from = (offsets: readonly number[], limitKib = 1_000) => ({
