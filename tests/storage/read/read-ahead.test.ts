@@ -65,7 +65,7 @@ test('a consumer that takes little at a time gets several fetches from one read'
   const { read } = oldRecords(64 << 20, 30_000);
   read(0);
   const all = [1, 2, 3, 4, 5, 6, 7].map((offset) => read(offset));
-  expect(all.flatMap(({ got }) => got)).toEqual([1, 2, 3, 4, 5, 6, 7]);
+  expect(all.map(({ got }) => got)).toEqual([[1], [2], [3], [4], [5], [6], [7]]);
   expect(all.map(({ reads }) => reads)).toEqual([[1, 2], [], [], [], [6], [], []]);
 });
 
