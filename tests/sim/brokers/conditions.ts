@@ -1,5 +1,9 @@
 /** Conditions of the machines that come and go during a storm, beside its faults. */
+import { ErrorCode, errorName } from '../../../protocol';
+import { isControl } from '../../../protocol/batch';
+import { notAppended } from '../../../src/partition/outcomes';
 import {
+  during,
   laggingMetadata,
   lateVerifications,
   leaderChanges,
@@ -83,7 +87,39 @@ const rebuilds: Condition = async (scene, node, nodes) => {
   node.start();
 };
 
-const CONDITIONS = { rebuilds, slowReads, longTurns, finiteDisks } satisfies Partial<
+const RETRIABLE_ERRORS = [
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.NOT_ENOUGH_REPLICAS,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+  ErrorCode.REQUEST_TIMED_OUT,
+];
+
+/**
+ * Leaders reject some markers without appending them. Other faults rarely cause that: a coordinator knows the leader, and
+ * a marker that fails after its append is usually committed all the same.
+ */
+const refusedMarkers: Condition = async (scene, node) => {
+  const { random } = scene.world;
+  const replicas = node.userReplicas();
+  let isRefusing = true;
+  for (const replica of replicas) {
+    const append = replica.append.bind(replica);
+    replica.append = (request, listener) => {
+      const isMarker = request.origin === 'coordinator' && isControl(request.records, 0);
+      if (!isMarker || !isRefusing || !random.chance(0.3)) return append(request, listener);
+      const errorCode = random.pick(RETRIABLE_ERRORS);
+      node.note(() => `rejects a marker for ${replica.name} with ${errorName(errorCode)}`);
+      scene.coverage.acted('refusedMarkers', replica.name);
+      listener.ordered();
+      listener.done(notAppended(errorCode, -1));
+    };
+  }
+  await during(scene, 300);
+  isRefusing = false;
+};
+
+const CONDITIONS = { rebuilds, slowReads, longTurns, finiteDisks, refusedMarkers } satisfies Partial<
   Record<Feature, Condition>
 >;
 
@@ -105,6 +141,8 @@ export async function playConditions(scene: Scene, nodes: readonly SimulatedNode
   };
   await Promise.all([
     ...chosen(CONDITIONS).flatMap((one) => nodes.map((node) => repeat(() => one(scene, node, nodes)))),
-    ...chosen(CLUSTER_CONDITIONS).map((one) => repeat(() => one(scene, nodes))),
+    ...[...chosen(CLUSTER_CONDITIONS), ...(scene.plan.conditions ?? [])].map((one) =>
+      repeat(() => one(scene, nodes)),
+    ),
   ]);
 }

@@ -64,6 +64,7 @@ export const AIMED_FEATURES = [
   'lateVerifications',
   'bundledBatches',
   'olderTransactions',
+  'refusedMarkers',
 ] as const;
 
 export const FEATURES = [

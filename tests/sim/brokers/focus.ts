@@ -23,12 +23,19 @@ const RIVALS: Focus = {
     'lateVerifications',
     'bundledBatches',
     'olderTransactions',
+    'refusedMarkers',
   ],
 };
 
 const CRASHES: Focus = {
   always: ['aimedFaults', 'bundledBatches', 'crowdedCoordinator', 'noPauses', 'parallelWrites'],
-  often: ['abortedTransactions', 'transactionalOffsets', 'leaderChanges', 'lateVerifications'],
+  often: [
+    'abortedTransactions',
+    'transactionalOffsets',
+    'leaderChanges',
+    'lateVerifications',
+    'refusedMarkers',
+  ],
 };
 
 const OLD_METADATA: Focus = {
@@ -47,6 +54,7 @@ const OLD_METADATA: Focus = {
     'lostControllers',
     'policyChanges',
     'recreatedTopics',
+    'refusedMarkers',
   ],
 };
 

@@ -24,6 +24,7 @@ export class InsideCheck {
   readonly #leaders = new Map<string, number>();
   /** By replica object, which lives as long as its process at most. */
   readonly #seen = new WeakMap<Partition, Seen>();
+  readonly #watchedBrokers = new WeakSet<RunningBroker>();
   /** Found within an event of a broker, which must not be interrupted. */
   #violation: string | null = null;
 
@@ -31,6 +32,7 @@ export class InsideCheck {
     check(this.#violation === null, () => this.#violation!);
     for (const { broker } of nodes) {
       if (broker === null) continue;
+      if (!this.#watchedBrokers.has(broker)) this.#watchAcknowledgements(broker);
       for (const partition of broker.services.partitions.all()) this.#check(broker, partition);
     }
   }
@@ -61,6 +63,23 @@ export class InsideCheck {
       seen.leaderEpoch = leaderEpoch;
     }
     if (partition.isLeader) this.#leads(clusterId, nodeId, partition);
+  }
+
+  /** An early acknowledgement loses a record only if a majority loses power within the time of an fsync. */
+  #watchAcknowledgements(broker: RunningBroker): void {
+    this.#watchedBrokers.add(broker);
+    const { nodeId, peers, services } = broker;
+    if (peers == null) return;
+    const send = peers.send.bind(peers);
+    peers.send = (key, message) => {
+      if (message.kind === 'append-accepted') {
+        const replica = services.partitions.get(key.topicId, key.partition) as PartitionReplica | undefined;
+        // In a later term, the log may have been truncated since.
+        if (replica?.membership?.node?.term === message.term && replica.log.durableIndex < message.matchIndex)
+          this.#violation ??= `durable: node ${nodeId} acknowledges entry ${message.matchIndex} of ${replica.name} before its fsync`;
+      }
+      send(key, message);
+    };
   }
 
   /** A step that overtakes the one before it in the journal tears a transaction, but only if the power fails just then. */

@@ -78,9 +78,16 @@ export type FaultKind = (typeof FAULTS)[number];
 
 export type Episode = (scene: Scene, nodes: readonly SimulatedNode[], workload: Workload) => Promise<void>;
 
+/** It is played again and again while the storm lasts. */
+export type StormCondition = (scene: Scene, nodes: readonly SimulatedNode[]) => Promise<void>;
+
 export interface Plan {
   /** What clients and conditions do beyond their basic behaviour. */
   readonly features?: readonly Feature[];
+  /** In addition to those of the features. */
+  readonly conditions?: readonly StormCondition[];
+  /** The first record of each batch has one of these sizes. By default, most records are tiny. */
+  readonly recordSizesBytes?: readonly number[];
   /** Starts the nodes in its own way, before the topics are created. By default all start at once. */
   readonly founding?: Episode;
   /** They run in this order between the storm and the audit. */
