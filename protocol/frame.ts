@@ -39,12 +39,12 @@ export class Frame {
 
   constructor(
     readonly buffer: Buffer,
-    /** null: `buffer` is not from the pool. */
-    private readonly memory: Memory | null,
+    /** null: `buffer` is never reused. */
+    private memory: Memory | null,
   ) {}
 
   retain(): void {
-    assert(this.owners > 0, 'a released frame cannot be retained');
+    assert(this.owners > 0 || this.memory === null, 'a released frame cannot be retained');
     this.owners += 1;
   }
 
@@ -58,6 +58,8 @@ export class Frame {
   preventReuse(): void {
     assert(this.owners > 0, 'a released frame may be reused already');
     this.memory?.preventReuse();
+    this.memory?.release();
+    this.memory = null;
   }
 }
 

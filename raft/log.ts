@@ -158,13 +158,18 @@ export class RaftLog<E extends Entry> {
     return entries;
   }
 
-  /** Drops the entries that the host has taken; followers get them from its log. */
-  dropTail(): void {
-    const handed = this.handedIndex + 1 - this.#tailFirstIndex;
+  /** No entry below this one is in memory. */
+  get tailFirstIndex(): number {
+    return this.#tailFirstIndex;
+  }
+
+  /** Drops entries that the host has taken, up to `index`; followers get them from its log. */
+  dropTail(index = this.handedIndex): void {
+    const handed = index + 1 - this.#tailFirstIndex;
     if (handed <= 0) return;
     for (let at = 0; at < handed; at++) this.#tailSizeBytes -= this.#tail[at]!.bytes.length;
     this.#tail = handed === this.#tail.length ? NOTHING : this.#tail.slice(handed);
-    this.#tailFirstIndex = this.handedIndex + 1;
+    this.#tailFirstIndex = index + 1;
   }
 
   /**

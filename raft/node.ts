@@ -376,6 +376,15 @@ export class Node<E extends Entry> {
     contactMade(this.#raft, nodeId);
   }
 
+  /** Drops the durable entries that every connected follower has from memory. They can be read from the log. */
+  dropReplicated(): void {
+    const { log, progress } = this.#raft;
+    let index = log.durableIndex;
+    for (const { isConnected, matchIndex } of progress)
+      if (isConnected && matchIndex < index) index = matchIndex;
+    log.dropTail(index);
+  }
+
   /** The group is idle: entries kept in memory for followers are dropped and can be read from the log. */
   rest(): void {
     this.#raft.log.dropTail();

@@ -96,6 +96,10 @@ const COMMANDS = {
       about: 'the same while replicas move',
     },
     shares: { file: 'tests/sim/shares-sim.ts', about: 'the same with share groups' },
+    buffers: {
+      file: 'tests/sim/buffers-sim.ts',
+      about: 'the same with large batches, narrow links and stalled disks',
+    },
     pressure: { file: 'tests/sim/pressure-sim.ts', about: 'the same while memory is short' },
     stops: { file: 'tests/sim/stops-sim.ts', about: 'stops that `cluster can-stop` allows, beside faults' },
     space: { file: 'tests/sim/space-sim.ts', about: 'small disks that are half full of compacted topics' },

@@ -1,5 +1,8 @@
-/** Tests overwrite the buffers that return to a pool, so that a later use fails at once and not only after a reuse. */
-export const releasedBuffers = { areOverwritten: false };
+/**
+ * Tests overwrite the buffers that return to a pool, so that a later use fails at once and not only after a reuse. Those
+ * that run a built broker preload a script that defines the symbol.
+ */
+export const releasedBuffers = { areOverwritten: Symbol.for('pyralog.overwritesReleased') in globalThis };
 
 const PATTERN = 0xdb;
 

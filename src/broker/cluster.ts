@@ -97,6 +97,7 @@ export class BrokerCluster {
         bootId: randomUuid(host.random),
       },
       limits: peerConnectionLimits(config),
+      freeAppendsBytes: config.memory.freeAppendsBytes,
       listener: {
         onMessage: (key, message) => this.#onMessage(key, message),
         onPeerUp: (peer) => this.#onPeer('onPeerUp', peer),

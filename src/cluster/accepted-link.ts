@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type { ReplicaId } from '../../raft';
 import type { LogKey } from '../../storage';
 import type { Stream, StreamHandler } from '../host/host';
+import type { AppendPool } from './append-pool';
 import { FramePieces } from './frame-pieces';
 import { LinkFormatError, LinkReader, type ReceivedFrame } from './frame-reader';
 import { decodeHelloBody, type Hello } from './hello';
@@ -44,12 +45,13 @@ export class AcceptedLink implements StreamHandler {
     self: ReplicaId,
     frameSizeBytesMax: number,
     events: AcceptedLinkEvents,
+    pool: AppendPool | null = null,
   ) {
     this.#stream = stream;
     this.hello = hello;
     this.#self = self;
     this.#from = { nodeId: hello.nodeId, incarnation: hello.incarnation };
-    this.#reader = new LinkReader(frameSizeBytesMax);
+    this.#reader = new LinkReader(frameSizeBytesMax, pool);
     this.#pieces = new FramePieces(frameSizeBytesMax);
     this.#events = events;
   }

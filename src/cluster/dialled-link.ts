@@ -1,10 +1,11 @@
 /** The link that this node opened: it carries everything sent to one peer. */
 
 import { EntryKind, type LogEntry, type LogKey } from '../../storage';
+import type { Lease } from '../base/lease';
 import type { Host, Network, Stream, StreamHandler, Timer } from '../host/host';
 import type { LinkTraffic } from '../telemetry/counters';
 import { LinkFormatError } from './frame-reader';
-import { FrameWriter } from './frame-writer';
+import { COPIED_SIZE_BYTES_MAX, FrameWriter } from './frame-writer';
 import { decodeHelloResponse, encodeHello, type Hello, type HelloResponse } from './hello';
 import { type FlowId, LinkBacklog } from './link-backlog';
 import { type BodyFlow, BULK_TOPICS, FrameKind, LOGS_MAX, MARK_TOPIC } from './link-frames';
@@ -168,6 +169,7 @@ export class DialledLink implements StreamHandler {
   close(): void {
     this.state = 'closed';
     this.#stream?.destroy();
+    this.#writer.abandon();
     this.endContact();
   }
 
@@ -181,6 +183,7 @@ export class DialledLink implements StreamHandler {
       if (this.#writer.sizeBytes > 0) this.#stream!.write(this.#writer.take(), () => {});
       this.#stream!.end();
     }
+    this.#writer.abandon();
     this.endContact();
   }
 
@@ -215,6 +218,7 @@ export class DialledLink implements StreamHandler {
   endContact(): void {
     this.#pause?.cancel();
     this.#window = this.#pause = null;
+    this.#backlog.abandon();
     this.#backlog = new LinkBacklog();
     this.#wake();
   }
@@ -260,14 +264,16 @@ export class DialledLink implements StreamHandler {
     const log = this.#numberOf(key);
     const sizeBytes = message.kind === 'append' ? batchSizeBytes(message.entries) : 0;
     this.#largestSizeBytes = Math.max(this.#largestSizeBytes, sizeBytes);
-    if (this.#mustWait(log, sizeBytes)) this.#postpone(log, message, sizeBytes);
-    else writeMessage(this.#writer, log, message, this.#format);
+    if (this.#mustWait(log, sizeBytes)) return this.#postpone(log, message, sizeBytes);
+    writeMessage(this.#writer, log, message, this.#format);
+    if (sizeBytes > COPIED_SIZE_BYTES_MAX) this.#writer.releaseLater(retainEntries(message));
   }
 
   /** A closure inside `message` would cost an allocation for the messages that do not wait, too. */
   #postpone(log: number, message: RaftMessage, sizeBytes: number): void {
     this.#backlog.add(log, {
       sizeBytes: HEAD_SIZE_BYTES + sizeBytes,
+      leases: retainEntries(message),
       write: (writer) => writeMessage(writer, log, message, this.#format),
     });
   }
@@ -430,6 +436,17 @@ function batchSizeBytes(entries: readonly LogEntry[]): number {
   for (const { bytes, kind } of entries)
     if (kind === EntryKind.batch) sizeBytes += HEAD_SIZE_BYTES + bytes.length;
   return sizeBytes;
+}
+
+function retainEntries(message: RaftMessage): Lease[] {
+  const leases: Lease[] = [];
+  if (message.kind !== 'append') return leases;
+  for (const { lease } of message.entries) {
+    if (lease == null) continue;
+    lease.retain();
+    leases.push(lease);
+  }
+  return leases;
 }
 
 function writeBody(writer: FrameWriter, kind: number, id: number, topic: string, body: Uint8Array): void {

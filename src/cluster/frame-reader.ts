@@ -2,6 +2,9 @@
  * Splits received bytes into frames and decodes their fields. Lengths are not trusted: memory grows only as
  * bytes arrive.
  */
+import type { Lease } from '../base/lease';
+import type { AppendPool } from './append-pool';
+import { APPEND_KIND } from './link-frames';
 
 /** No version of this broker writes such a frame: the link closes. */
 export class LinkFormatError extends Error {
@@ -21,17 +24,21 @@ const NAME_SIZE_BYTES_MAX = 64;
 
 export class LinkReader {
   readonly #frameSizeBytesMax: number;
+  readonly #pool: AppendPool | null;
   readonly #slab = Buffer.allocUnsafeSlow(SLAB_SIZE_BYTES);
   #start = 0;
   #filled = 0;
   /** Memory of one large frame, allocated as its bytes arrive. */
   #own: Buffer | null = null;
+  #ownLease: Lease | null = null;
   #ownSizeBytes = 0;
   #ownFilled = 0;
   #expectsLarge = false;
 
-  constructor(frameSizeBytesMax: number) {
+  /** @param pool  Provides the memory of appends. */
+  constructor(frameSizeBytesMax: number, pool: AppendPool | null = null) {
     this.#frameSizeBytesMax = frameSizeBytesMax;
+    this.#pool = pool;
   }
 
   /** Memory of the incomplete frame, if it has its own. */
@@ -66,7 +73,8 @@ export class LinkReader {
     if (this.#own !== null) {
       if (this.#ownFilled < this.#ownSizeBytes) return null;
       const frame = new ReceivedFrame(this.#own, 0, this.#own.length, true);
-      this.#own = null;
+      frame.lease = this.#ownLease;
+      this.#own = this.#ownLease = null;
       this.#expectsLarge = true;
       return frame;
     }
@@ -79,14 +87,18 @@ export class LinkReader {
     if (pending - LENGTH_PREFIX_BYTES >= sizeBytes) {
       this.#start = from + sizeBytes;
       this.#expectsLarge = false;
-      return new ReceivedFrame(this.#slab, from, this.#start, false);
+      return new ReceivedFrame(this.#slab, from, this.#start, false, this.#pool);
     }
     if (sizeBytes > OWN_MEMORY_SIZE_BYTES_MIN) this.#beginOwn(sizeBytes, from);
     return null;
   }
 
   #beginOwn(sizeBytes: number, from: number): void {
-    this.#own = Buffer.allocUnsafeSlow(Math.min(sizeBytes, TRUSTED_SIZE_BYTES));
+    const isAppend = from < this.#filled && this.#slab[from] === APPEND_KIND;
+    const pooled = isAppend && sizeBytes <= TRUSTED_SIZE_BYTES ? this.#pool?.take(sizeBytes) : null;
+    this.#ownLease = pooled ?? null;
+    this.#own =
+      pooled?.bytes.subarray(0, sizeBytes) ?? Buffer.allocUnsafeSlow(Math.min(sizeBytes, TRUSTED_SIZE_BYTES));
     this.#ownSizeBytes = sizeBytes;
     this.#ownFilled = this.#slab.copy(this.#own, 0, from, this.#filled);
     this.#start = 0;
@@ -102,13 +114,17 @@ export class LinkReader {
 /** One frame and the position of the next field. */
 export class ReceivedFrame {
   readonly kind: number;
+  /** Set if the frame's own memory is from the pool. The decoder is its first owner. */
+  lease: Lease | null = null;
+  readonly #pool: AppendPool | null;
   #memory: Buffer;
   #at: number;
   #end: number;
   /** Whether this frame owns its memory; otherwise it is valid until the next read. */
   #isOwned: boolean;
 
-  constructor(memory: Buffer, from: number, end: number, isOwned: boolean) {
+  constructor(memory: Buffer, from: number, end: number, isOwned: boolean, pool: AppendPool | null = null) {
+    this.#pool = pool;
     this.#memory = memory;
     this.#at = from + 1;
     this.#end = end;
@@ -121,9 +137,13 @@ export class ReceivedFrame {
    */
   own(): void {
     if (this.#isOwned) return;
-    this.#memory = Buffer.from(this.#memory.subarray(this.#at, this.#end));
+    const rest = this.#memory.subarray(this.#at, this.#end);
+    const pooled = this.kind === APPEND_KIND ? this.#pool?.take(rest.length) : null;
+    pooled?.bytes.set(rest);
+    this.lease = pooled ?? null;
+    this.#memory = pooled?.bytes ?? Buffer.from(rest);
     this.#at = 0;
-    this.#end = this.#memory.length;
+    this.#end = rest.length;
     this.#isOwned = true;
   }
 

@@ -4,13 +4,14 @@
  */
 
 import { assert } from '../base/assert';
+import { abandonAll, type Lease } from '../base/lease';
 import { markReleased } from '../base/released';
 
 const CHUNK_SIZE_BYTES = 64 * 1024;
 /** Chunks kept for reuse. */
 const FREE_CHUNKS_MAX = 16;
 /** Smaller byte arrays are copied: another buffer in the write would cost more. */
-const COPIED_SIZE_BYTES_MAX = 4 * 1024;
+export const COPIED_SIZE_BYTES_MAX = 4 * 1024;
 /** Limit for the fixed fields of a frame or an entry. */
 const HEAD_SIZE_BYTES_MAX = 128;
 const LENGTH_PREFIX_BYTES = 4;
@@ -21,6 +22,9 @@ export class FrameWriter {
   #full: Buffer[] = [];
   #leaving: Buffer[] = [];
   readonly #free: Buffer[] = [];
+  /** The leases of the bytes that were written since the last `take`; then of those that it lent to the stream. */
+  #leases: Lease[] = [];
+  #leavingLeases: Lease[] = [];
   #from = 0;
   #at = 0;
   #buffers: Uint8Array[] = [];
@@ -84,6 +88,17 @@ export class FrameWriter {
     this.#sealedSizeBytes += value.length;
   }
 
+  /** Takes over the leases of bytes that are written already, and releases them when those have `left`. */
+  releaseLater(leases: readonly Lease[]): void {
+    for (const lease of leases) this.#leases.push(lease);
+  }
+
+  /** The stream has ended, but may still read what it was given. */
+  abandon(): void {
+    abandonAll(this.#leases.splice(0));
+    abandonAll(this.#leavingLeases.splice(0));
+  }
+
   /** At most 64 characters of ASCII. */
   name(value: string): void {
     assert(value.length <= 64);
@@ -107,6 +122,7 @@ export class FrameWriter {
     this.#seal();
     this.#leaving.push(...this.#full);
     this.#full = [];
+    if (this.#leases.length > 0) this.#leavingLeases = this.#leavingLeases.concat(this.#leases.splice(0));
     const taken = this.#buffers;
     this.#buffers = [];
     this.#sealedSizeBytes = 0;
@@ -120,6 +136,7 @@ export class FrameWriter {
       if (this.#free.length < FREE_CHUNKS_MAX) this.#free.push(chunk);
     }
     this.#leaving = [];
+    if (this.#leavingLeases.length > 0) for (const lease of this.#leavingLeases.splice(0)) lease.release();
     if (this.#buffers.length > 0 || this.#at !== this.#from || this.#full.length > 0) return;
     markReleased(this.#chunk, this.#at);
     this.#from = 0;

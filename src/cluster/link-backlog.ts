@@ -3,6 +3,7 @@
  * backlogs of a similar size take turns in one lane, and all lanes get the same share of the link. So a flow waits neither
  * for much heavier ones, however many they are, nor for the end of their frames.
  */
+import { abandonAll, type Lease } from '../base/lease';
 import { FrameWriter } from './frame-writer';
 import { type BodyFlow, FrameKind, LANE_COUNT } from './link-frames';
 
@@ -12,6 +13,8 @@ export type FlowId = number | BodyFlow;
 export interface WaitingFrame {
   /** An estimate. */
   readonly sizeBytes: number;
+  /** The backlog owns them, and passes them to the writer with the frame's last piece. */
+  readonly leases?: readonly Lease[];
   write(writer: FrameWriter): void;
 }
 
@@ -71,8 +74,15 @@ export class LinkBacklog {
       else frame.write(writer);
       this.#servedBytes = lane.servedBytes;
       lane.servedBytes += writer.sizeBytes - start;
-      if (lane.rest.length === 0) this.#removeFirstFrame(lane.flows.shift()!);
+      if (lane.rest.length > 0) continue;
+      if (frame.leases !== undefined) writer.releaseLater(frame.leases);
+      this.#removeFirstFrame(lane.flows.shift()!);
     }
+  }
+
+  /** Call it before the backlog is dropped. The stream may still read the first pieces of a frame. */
+  abandon(): void {
+    for (const { frames } of this.#flows.values()) for (const { leases = [] } of frames) abandonAll(leases);
   }
 
   #nextLane(): Lane {

@@ -20,6 +20,9 @@ export const FrameKind = {
   piece: 24,
 } as const;
 
+/** The kind of the one Raft message that carries entries. */
+export const APPEND_KIND = 5;
+
 /** Limit for log numbers on one link; after the last one, numbering starts again. */
 export const LOGS_MAX = 1 << 20;
 

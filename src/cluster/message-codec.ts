@@ -4,10 +4,11 @@
  * the fields that storage needs.
  */
 import type { ReplicaId } from '../../raft';
-import type { EntryKind, LogEntry } from '../../storage';
+import { EntryKind, type LogEntry } from '../../storage';
 import { LinkFormatError, type ReceivedFrame } from './frame-reader';
 import type { FrameWriter } from './frame-writer';
-import type { RaftMessage } from './types';
+import { APPEND_KIND } from './link-frames';
+import type { LeasedEntry, RaftMessage } from './types';
 
 /** Wire format: a number never changes its meaning. 0 to 15 are reserved for Raft. */
 const kinds: Readonly<Record<RaftMessage['kind'], number>> = {
@@ -15,7 +16,7 @@ const kinds: Readonly<Record<RaftMessage['kind'], number>> = {
   'pre-vote-response': 2,
   vote: 3,
   'vote-response': 4,
-  append: 5,
+  append: APPEND_KIND,
   'append-accepted': 6,
   'append-rejected': 7,
   heartbeat: 8,
@@ -117,12 +118,13 @@ function writeEntries(writer: FrameWriter, entries: readonly LogEntry[], previou
 }
 
 /**
- * Reads the frame after its log number. The receiver owns the memory of the entries.
+ * Reads the frame after its log number. The receiver owns the memory of the entries, and the lease of each.
  * @throws LinkFormatError
  */
 export function readMessage(frame: ReceivedFrame, from: ReplicaId, to: ReplicaId): RaftMessage {
   const message = readBody(frame, from, to);
   frame.end();
+  frame.lease?.release();
   return message;
 }
 
@@ -184,13 +186,14 @@ function readBody(frame: ReceivedFrame, from: ReplicaId, to: ReplicaId): RaftMes
   }
 }
 
-function readEntries(frame: ReceivedFrame, previousIndex: number): readonly LogEntry[] {
+function readEntries(frame: ReceivedFrame, previousIndex: number): readonly LeasedEntry[] {
   const count = frame.number();
   if (count === 0) return [];
   if (count > frame.restSizeBytes / ENTRY_SIZE_BYTES_MIN)
     throw new LinkFormatError(`${count} entries in ${frame.restSizeBytes} bytes`);
   frame.own();
-  const entries: LogEntry[] = [];
+  const { lease } = frame;
+  const entries: LeasedEntry[] = [];
   let index = previousIndex;
   for (let at = 0; at < count; at++) {
     const kind = frame.byte() as EntryKind;
@@ -201,7 +204,10 @@ function readEntries(frame: ReceivedFrame, previousIndex: number): readonly LogE
     const baseOffset = frame.number();
     const nextOffset = baseOffset + frame.number();
     const maxTimestamp = frame.timestamp();
-    entries.push({ index, term, kind, baseOffset, nextOffset, maxTimestamp, bytes: frame.bytes() });
+    lease?.retain();
+    // Raft and the log keep the payloads of other kinds.
+    if (kind !== EntryKind.batch) lease?.preventReuse();
+    entries.push({ index, term, kind, baseOffset, nextOffset, maxTimestamp, bytes: frame.bytes(), lease });
   }
   return entries;
 }

@@ -3,6 +3,7 @@ import type { BrokerConfig } from '../config/broker-config';
 import type { Host, Stream, StreamHandler } from '../host/host';
 import type { LinkTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
+import type { AppendPool } from './append-pool';
 import type { Hello } from './hello';
 import type { LinkFault } from './link-faults';
 import type { OwnStalls, SilenceSettings } from './silence-limit';
@@ -38,6 +39,7 @@ export interface PeerContext {
   readonly listener: PeerListener;
   readonly traffic: LinkTraffic;
   readonly ownStalls: OwnStalls;
+  readonly appendPool: AppendPool;
   /** See `PeerLinksOptions`. */
   readonly hasCredentials: boolean;
   readonly records: RecordTraffic | null;

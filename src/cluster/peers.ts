@@ -5,6 +5,7 @@ import { assert } from '../base/assert';
 import type { Host, Stream, StreamHandler, Timer } from '../host/host';
 import { LinkTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
+import { AppendPool } from './append-pool';
 import { LinkFormatError } from './frame-reader';
 import {
   commonFormat,
@@ -31,6 +32,8 @@ export interface PeerLinksOptions {
   readonly self: PeerIdentity;
   readonly limits: PeerConnectionLimits;
   readonly listener: PeerListener;
+  /** See `MemoryPlan`. Default: 0. */
+  readonly freeAppendsBytes?: number;
   /** null while this node belongs to no cluster. */
   clusterId(): string | null;
   /** See `Hello`; null while this node belongs to no cluster. */
@@ -98,6 +101,7 @@ export class PeerLinks implements Peers {
       listener,
       traffic: this.traffic,
       ownStalls: new OwnStalls(limits),
+      appendPool: new AppendPool(options.freeAppendsBytes ?? 0),
       hasCredentials: options.hasCredentials ?? false,
       records: options.records ?? null,
       hasSoleFounder: options.hasSoleFounder ?? false,
@@ -306,6 +310,7 @@ export class PeerLinks implements Peers {
       this.#beat();
       for (const contact of this.#contacts.values()) contact.tick(nowMs, nowMs - dueMs);
       this.#limitBuffers();
+      this.#context.appendPool.tick(nowMs);
     });
   }
 

@@ -4,7 +4,13 @@
  */
 import type { Message } from '../../raft';
 import type { LogEntry, LogKey } from '../../storage';
+import type { Lease } from '../base/lease';
 import type { BodyFlow } from './link-frames';
+
+/** Code that uses `bytes` after the call that has passed the entry must own its lease, if it has one. */
+export interface LeasedEntry extends LogEntry {
+  readonly lease?: Lease | null;
+}
 
 /**
  * A process of a broker. The incarnation changes with a wiped data directory, the boot id with every start.
@@ -15,7 +21,7 @@ export interface PeerIdentity {
   readonly bootId: string;
 }
 
-export type RaftMessage = Message<LogEntry>;
+export type RaftMessage = Message<LeasedEntry>;
 
 /** The present state of a peer. */
 export interface PeerState {
@@ -43,7 +49,10 @@ export interface RecordTraffic {
 
 /** Calls come from the event loop, never from inside a call of `Peers`. */
 export interface PeerListener {
-  /** `message.from` is the sender as identified by its link. The receiver owns the bytes of the entries. */
+  /**
+   * `message.from` is the sender as identified by its link. The receiver owns the bytes of the entries. It may release
+   * the lease of each entry once; memory that it does not release is garbage.
+   */
   onMessage(key: LogKey, message: RaftMessage): void;
   /**
    * A new contact: the first one, one after a break, or one with the node's next process. Earlier
@@ -84,8 +93,8 @@ export interface Peers {
   /**
    * Sends to the replica `message.to`; all messages of one turn of the event loop leave in one write
    * for each peer. Without a link, or with too many unsent bytes, the message is dropped, and
-   * `onPeerUp` follows before any later one arrives. The bytes of entries must never change: there is
-   * no notice of when they have been sent.
+   * `onPeerUp` follows before any later one arrives. The link retains the leases of the entries until it has
+   * sent them. The bytes of an entry without a lease must never change.
    */
   send(key: LogKey, message: RaftMessage): void;
   /**

@@ -1,6 +1,7 @@
 /** The interface of a handler, and the services it may use. */
 
 import type { Api, ErrorCode, InputOf, ProduceRequest, ProduceResponse } from '../../protocol';
+import type { Lease } from '../base/lease';
 import type { BrokerConfig } from '../config/broker-config';
 import type { MemoryBudget } from '../config/memory-limits';
 import type { GroupCoordinator } from '../coordinator/group/all/coordinator';
@@ -13,7 +14,7 @@ import type { MetadataRecord } from '../metadata/records';
 import type { Metadata, MetadataImage } from '../metadata/types';
 import type { RecordConverter } from '../old-formats/converter';
 import type { FetchMemory } from '../partition/fetch-memory';
-import type { Lease, Partitions } from '../partition/types';
+import type { Partitions } from '../partition/types';
 import type { CompactionHolds } from '../partition/upkeep/compaction-holds';
 import type { ReplicaVerifier } from '../partition/verify/verifier';
 import type { ClientQuotas } from '../quotas/client-quotas';

@@ -64,8 +64,8 @@ const PARTS = {
   /** Large batches that are kept for consumers. -1 leaves the size to the storage. */
   recentBatchesBytes: [0.014, 64 * MIB],
   /**
-   * Buffers that wait for their collection (see `trafficGarbageLimiter`), the gaps between buffers, `decodersBytes` and
-   * `checkedRecordsBytes`.
+   * Buffers that wait for their collection (see `trafficGarbageLimiter`), the gaps between buffers, `decodersBytes`,
+   * `checkedRecordsBytes` and `freeAppendsBytes`.
    */
   garbageBytes: [0.07, 48 * MIB],
   keyMapBytes: [0.04, 128 * MIB],
@@ -113,6 +113,8 @@ export interface MemoryPlan extends Readonly<Record<Part, number>> {
   readonly decodersBytes: number;
   /** Decompressed batches of ordinary size whose schemas are being checked. */
   readonly checkedRecordsBytes: number;
+  /** What a follower keeps of the buffers of its appends instead of leaving garbage. */
+  readonly freeAppendsBytes: number;
   /** Uncommitted batches that their topic's codec has made much larger. They borrow the memory of the other buffers. */
   readonly expandedBatchesBytes: number;
   /** The one request that may exceed `incompleteRequestsBytes`. With its copies, the largest fits only into a quiet broker. */
@@ -188,6 +190,7 @@ export function planMemory(memory: ProcessMemory, brokers = 1, storage: StorageN
     decompressedBatchBytes,
     decodersBytes: Math.floor(decodersSizeBytes(memory.totalBytes) / brokers),
     checkedRecordsBytes: Math.floor(Math.min(parts.garbageBytes / 4, 8 * MIB)),
+    freeAppendsBytes: Math.floor(parts.garbageBytes / 4),
     expandedBatchesBytes: bounded(usableBytes / 8, 256 * MIB),
     requestBytes: bounded(
       Math.max(memory.totalBytes / 4, (memory.totalBytes - RUNTIME_BYTES) / REQUEST_COPIES),

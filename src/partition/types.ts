@@ -9,21 +9,11 @@
 import type { ErrorCode } from '../../protocol';
 import type { BatchResult } from '../../protocol/batch';
 import type { SegmentInfo } from '../../storage';
+import type { Lease } from '../base/lease';
 import type { MemoryClient } from '../config/memory-limits';
 import type { TopicConfig } from '../config/topic-config';
 import type { PartitionTraffic } from '../telemetry/counters';
 import type { DiskFault } from '../telemetry/unfit-reasons';
-
-/**
- * Memory of the server (the frame of a request) that is not reused between `retain` and `release`. Every `retain`
- * needs its `release`, because the server reads more slowly while much of this memory is in use.
- */
-export interface Lease {
-  retain(): void;
-  release(): void;
-  /** For a use whose end no event signals: the bytes stay valid after `release`, until they are garbage. */
-  preventReuse(): void;
-}
 
 /** A lease for memory that is never reused. */
 export const ownedMemory: Lease = { retain() {}, release() {}, preventReuse() {} };
@@ -40,6 +30,7 @@ export type EarlyValidation =
 export interface AppendRequest {
   /** The `records` field of a produce request: a view of the frame that `lease` protects. */
   readonly records: Buffer;
+  /** Every `retain` needs its `release`, because the server reads more slowly while much of this memory is in use. */
   readonly lease: Lease;
   /** -1: committed and durable on min.insync.replicas; 1: synced by the leader; 0: nothing is promised. */
   readonly acks: -1 | 0 | 1;

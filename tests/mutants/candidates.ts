@@ -1,5 +1,6 @@
 /** All mutants, and the number of seeds after which one counts as a survivor. */
 
+import { BUFFER_MUTANTS } from './buffer-mutants';
 import { CONTROL_MUTANTS } from './control-mutants';
 import { COORDINATOR_MUTANTS } from './coordinator-mutants';
 import { FITNESS_MUTANTS } from './fitness-mutants';
@@ -39,6 +40,7 @@ export const CANDIDATES: readonly Candidate[] = [
   ...TRANSACTION_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...GROUP_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...GENERAL_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
+  ...BUFFER_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
   ...TENANT_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...SHARE_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...STREAMS_MUTANTS.map((mutant) => ({ mutant, seedsMax: 1 })),

@@ -17,8 +17,8 @@ export const LINK_MUTANTS: readonly Mutant[] = [
     name: 'another link from a node goes on with the old contact',
     rule: 'a contact has no gaps',
     file: contact,
-    find: 'limits.frameSizeBytesMax, this);\n    this.#interrupt();',
-    replace: 'limits.frameSizeBytesMax, this);',
+    find: 'this.#interrupt();\n    this.#dialler.onAccepted(',
+    replace: 'this.#dialler.onAccepted(',
     simulation,
   },
   {

@@ -105,8 +105,8 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: 'memory of a batch is used again while it is only in the write cache',
     rule: 'buffers have one owner',
     file: 'src/partition/log/acks.ts',
-    find: 'this.#releaseTo(Math.min(index, this.#owner.durableIndex));',
-    replace: 'this.#releaseTo(index);',
+    find: 'Math.min(index, this.#owner.durableIndex)',
+    replace: 'index',
     simulation: acks,
   },
   {

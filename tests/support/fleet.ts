@@ -21,6 +21,8 @@ export interface FleetOptions {
   readonly advertisedPort?: (nodeId: number) => number;
 }
 
+const OVERWRITE_RELEASED = './tests/support/overwrite-released-in-process.cjs';
+
 export class Fleet {
   readonly nodeIds: readonly number[];
   readonly wires: Wires;
@@ -91,7 +93,13 @@ export class Fleet {
     await this.wires.open(nodeId);
     const broker = new BrokerProcess({
       name: `broker ${nodeId}`,
-      command: [process.execPath, programOf?.(nodeId) ?? 'dist/pyralog.js', 'start'],
+      command: [
+        process.execPath,
+        '--require',
+        OVERWRITE_RELEASED,
+        programOf?.(nodeId) ?? 'dist/pyralog.js',
+        'start',
+      ],
       args: [
         '--admin-port',
         '0',

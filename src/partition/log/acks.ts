@@ -1,8 +1,9 @@
 import { ErrorCode } from '../../../protocol';
 import { assert } from '../../base/assert';
+import type { Lease } from '../../base/lease';
 import type { DeadlineWheel } from '../deadlines';
 import { appended, notAppended } from '../outcomes';
-import type { AppendOutcome, Lease } from '../types';
+import type { AppendOutcome } from '../types';
 import {
   Awaiting,
   DuplicateWaiter,
@@ -34,7 +35,9 @@ export class Acks {
   readonly #wheel: DeadlineWheel;
   readonly #entries = new PendingEntries();
   #storedIndex: number;
-  /** The storage no longer reads the memory of these entries: their leases are released. */
+  /** The storage no longer reads the memory of these entries. */
+  #durableIndex: number;
+  /** These entries are durable and applied, so nothing here reads their memory: their leases are released. */
   #releasedIndex: number;
   #appliedIndex: number;
   /** Entries up to here have been acknowledged as durable on min.insync.replicas. */
@@ -48,6 +51,7 @@ export class Acks {
     this.#owner = owner;
     this.#wheel = wheel;
     this.#storedIndex = storedIndex;
+    this.#durableIndex = storedIndex;
     this.#releasedIndex = storedIndex;
     this.#appliedIndex = storedIndex;
     this.#ackedIndex = storedIndex;
@@ -67,7 +71,7 @@ export class Acks {
     this.#weigh(entry.bytes.length);
   }
 
-  /** Keeps the memory of `entry` until the storage has written it. */
+  /** Keeps the memory of `entry` until it is durable and applied. */
   hold(entry: PendingEntry, lease: Lease): void {
     entry.lease = lease;
   }
@@ -138,10 +142,8 @@ export class Acks {
       if (entry.duplicates !== null) this.#respondToDuplicates(entry, Awaiting.stored, ErrorCode.NONE);
     }
     this.#storedIndex = Math.max(this.#storedIndex, index);
-    const awaitsRelease = this.#releasedIndex < this.#ackedIndex;
-    this.#releaseTo(Math.min(index, this.#owner.durableIndex));
-    // Usually the entries are acknowledged next, and forgotten then.
-    if (awaitsRelease) this.#forget();
+    this.#durableIndex = Math.max(this.#durableIndex, Math.min(index, this.#owner.durableIndex));
+    this.#release();
     return true;
   }
 
@@ -152,6 +154,7 @@ export class Acks {
       sizeBytes += this.#entries.get(at)?.bytes.length ?? 0;
     this.#weigh(-sizeBytes);
     this.#appliedIndex = Math.max(this.#appliedIndex, index);
+    this.#release();
   }
 
   /** Entries up to `index` are committed, but may lack copies. `acknowledge` implies it. */
@@ -203,6 +206,7 @@ export class Acks {
       this.#fail(entry, errorCode);
     }
     this.#storedIndex = Math.min(this.#storedIndex, index - 1);
+    this.#durableIndex = Math.min(this.#durableIndex, index - 1);
     this.#releasedIndex = Math.min(this.#releasedIndex, index - 1);
     this.#appliedIndex = Math.min(this.#appliedIndex, index - 1);
     this.#ackedIndex = Math.min(this.#ackedIndex, index - 1);
@@ -212,7 +216,8 @@ export class Acks {
   /** The log was replaced by another one, which ends at `index`. */
   restart(index: number): void {
     this.truncate(this.#entries.firstIndex, ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    this.#storedIndex = this.#releasedIndex = this.#appliedIndex = this.#ackedIndex = index;
+    this.#storedIndex = this.#durableIndex = this.#releasedIndex = index;
+    this.#appliedIndex = this.#ackedIndex = index;
     this.#isAbandoned = false;
   }
 
@@ -237,6 +242,7 @@ export class Acks {
 
   /** Leaves the memory to the garbage collector: a write may be reading it, and no event will tell when that is over. */
   #releaseUnsynced(entry: PendingEntry): void {
+    if (entry.index <= this.#releasedIndex) return;
     entry.lease?.preventReuse();
     entry.lease?.release();
     entry.lease = null;
@@ -246,19 +252,19 @@ export class Acks {
     if (!this.#isAbandoned) this.#owner.addUncommitted(sizeBytes);
   }
 
-  #releaseTo(index: number): void {
-    for (let at = this.#releasedIndex + 1; at <= index; at++) {
-      const entry = this.#entries.get(at);
-      if (entry === undefined) continue;
-      entry.lease?.release();
-      entry.lease = null;
-    }
-    this.#releasedIndex = Math.max(this.#releasedIndex, index);
+  #release(): void {
+    const index = Math.min(this.#durableIndex, this.#appliedIndex);
+    if (index <= this.#releasedIndex) return;
+    const awaitsRelease = this.#releasedIndex < this.#ackedIndex;
+    for (let at = this.#releasedIndex + 1; at <= index; at++) this.#entries.get(at)?.lease?.release();
+    this.#releasedIndex = index;
+    // Usually the entries are acknowledged next, and forgotten then.
+    if (awaitsRelease) this.#forget();
   }
 
   #forget(): void {
-    // `#releasedIndex` is never above `#storedIndex`.
-    this.#entries.dropTo(Math.min(this.#releasedIndex, this.#appliedIndex, this.#ackedIndex));
+    // `#releasedIndex` is never above `#storedIndex` or `#appliedIndex`.
+    this.#entries.dropTo(Math.min(this.#releasedIndex, this.#ackedIndex));
   }
 
   #success(baseOffset: number, logAppendTimeMs: number): AppendOutcome {

@@ -416,6 +416,8 @@ export class PartitionLog implements AckOwner {
       if (entry.kind === EntryKind.batch) {
         sizeBytes += entry.bytes.length;
         this.#sizes.note(entry.baseOffset, entry.nextOffset, entry.bytes.length);
+        // State machines may keep views of their records.
+        if (listener !== null) entry.lease?.preventReuse();
         listener?.onCommitted(entry.bytes, entry.baseOffset, entry.nextOffset);
       } else if (entry.kind === EntryKind.logStart) {
         const [rule, startOffset] = [deletionRuleOf(entry.bytes), decodeLogStart(entry.bytes)];

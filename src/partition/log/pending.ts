@@ -1,7 +1,9 @@
-import type { EntryKind, LogEntry } from '../../../storage';
+import type { EntryKind } from '../../../storage';
 import { assert } from '../../base/assert';
+import type { Lease } from '../../base/lease';
+import type { LeasedEntry } from '../../cluster/types';
 import { Deadline } from '../deadlines';
-import type { AppendListener, Lease } from '../types';
+import type { AppendListener } from '../types';
 
 /**
  * What the response to an append waits for. `stored`: the local disk. `majority`: the commit. `committed`: the commit
@@ -23,8 +25,9 @@ export interface TimeoutOwner {
  * request that waits for it. It is one object, so that an append allocates no more. `Acks` alone changes its
  * fields.
  */
-export class PendingEntry extends Deadline implements LogEntry {
+export class PendingEntry extends Deadline implements LeasedEntry {
   awaiting: Awaiting = Awaiting.nothing;
+  /** It stays set after `Acks` has released it, so that a late `retain` fails instead of getting other bytes. */
   lease: Lease | null = null;
   /** The waiting client. */
   listener: OutcomeListener | null = null;
@@ -50,10 +53,12 @@ export class PendingEntry extends Deadline implements LogEntry {
   }
 }
 
-/** An entry that another replica proposed. Its memory is owned by this broker. */
-export function pendingOf(entry: LogEntry): PendingEntry {
+/** An entry that another replica proposed. It takes over the lease that came with the message. */
+export function pendingOf(entry: LeasedEntry): PendingEntry {
   const { index, term, kind, baseOffset, nextOffset, maxTimestamp, bytes } = entry;
-  return new PendingEntry(index, term, kind, baseOffset, nextOffset, maxTimestamp, bytes);
+  const pending = new PendingEntry(index, term, kind, baseOffset, nextOffset, maxTimestamp, bytes);
+  pending.lease = entry.lease ?? null;
+  return pending;
 }
 
 /** A batch that a producer retried before the first append completed. */

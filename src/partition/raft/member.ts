@@ -23,6 +23,7 @@ import { noPeers, type RaftNode, type ReplicaContext } from '../context';
 import type { PartitionLog } from '../log/partition-log';
 import { PendingEntry } from '../log/pending';
 import type { RecoveredState } from '../log/recovery';
+import { TailLeases } from './tail-leases';
 import { Approach, reachedAt, type Target } from './target';
 
 /** Compaction waits no longer than this for an absent replica, however much space is free. */
@@ -114,6 +115,8 @@ export class RaftMember implements NodeHost<LogEntry> {
   #awaySinceMs: Map<number, number> | null = null;
   /** Progress toward the members that the metadata specifies; null if they are unchanged. */
   #approach: Approach | null = null;
+  /** null while it would be empty. */
+  #tailLeases: TailLeases | null = null;
 
   /** @param bootstrapVoters  The first voters of a new Raft group; null: joins an existing one. */
   constructor(
@@ -494,6 +497,8 @@ export class RaftMember implements NodeHost<LogEntry> {
   /** This member has left its Raft group: operations in progress have no effect any more. */
   leave(): void {
     this.#isLeft = true;
+    this.#tailLeases?.abandon();
+    this.#tailLeases = null;
   }
 
   /** Passes the new entries to the log and the messages to the peers. No client gets a response yet. */
@@ -507,10 +512,10 @@ export class RaftMember implements NodeHost<LogEntry> {
     // One `Ready` per turn is enough: carrying it out creates no other.
     const ready = node.ready();
     if (ready === null) return;
-    // No event signals that an entry was sent to the last follower. The members may have changed since its append, and a
-    // leader that has just stepped down keeps no tail, but may have put the entry into a message.
-    if (state.log.keepsTail || ready.messages.length > 0)
-      for (const { index } of ready.entries) this.#log.acks.get(index)?.lease?.preventReuse();
+    if (state.log.keepsTail && ready.entries.length > 0) {
+      this.#tailLeases ??= new TailLeases();
+      this.#tailLeases.retain(ready.entries);
+    }
     if (ready.leadership?.role === 'leader') {
       this.#ledSinceMs = this.#context.host.monotonic.nowMs();
       this.#awaySinceMs = null;
@@ -521,6 +526,17 @@ export class RaftMember implements NodeHost<LogEntry> {
     if (state.conflict !== null) return this.#send(ready);
     if (ready.truncateFrom === null) this.#follow(ready);
     else this.#cut(ready.truncateFrom, ready);
+  }
+
+  /** Releases the memory of the entries that no follower gets from memory any more. Never call it during `takeReady`. */
+  releaseReplicated(): void {
+    const leases = this.#tailLeases;
+    const { log, messages } = this.node.state;
+    // A message that waits for the next `Ready` may contain entries that have left the tail.
+    if (leases === null || messages.length > 0) return;
+    this.node.dropReplicated();
+    leases.releaseBelow(log.keepsTail ? log.tailFirstIndex : Number.POSITIVE_INFINITY);
+    if (leases.isEmpty) this.#tailLeases = null;
   }
 
   /** See `Node.meetTerm`. */

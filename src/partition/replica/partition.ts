@@ -235,6 +235,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     if (state.conflict !== null) return this.#fence(state.conflict);
     log.advance(state.log.commitIndex, membership.listener);
     log.tellStored();
+    member.releaseReplicated();
     const mayRespond = leadsAlone || !membership.holdsAppends;
     if (mayRespond && state.role === 'leader') {
       const inSyncCount = leadsAlone ? 1 : membership.copyCount;

@@ -112,6 +112,7 @@ export abstract class Producer extends SimulatedClient {
     const largeChance = scene.has('largeBatches') ? 0.04 : scene.plan.features === undefined ? 0.01 : 0;
     const firstSizeBytes =
       sizeBytes ??
+      (scene.plan.recordSizesBytes && random.pick(scene.plan.recordSizesBytes)) ??
       (random.chance(largeChance) ? LARGE_SIZE_BYTES : random.chance(0.2) ? 4_000 : random.below(40));
     const drawKey = (): string | null => {
       // A few keys change all the time, and many stay in the compacted part.

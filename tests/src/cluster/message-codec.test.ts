@@ -3,7 +3,7 @@ import { renderMessage } from '../../../raft';
 import { LinkFormatError, LinkReader, type ReceivedFrame } from '../../../src/cluster/frame-reader';
 import { FrameWriter } from '../../../src/cluster/frame-writer';
 import { readMessage, writeMessage } from '../../../src/cluster/message-codec';
-import type { RaftMessage } from '../../../src/cluster/types';
+import type { LeasedEntry, RaftMessage } from '../../../src/cluster/types';
 import { EntryKind, type LogEntry } from '../../../storage';
 import { SeededRandom } from '../../sim/random';
 
@@ -82,7 +82,7 @@ function textOf(message: RaftMessage): string {
   return JSON.stringify(message, (name, value) => (name === 'entries' ? value.map(entryText) : value));
 }
 
-const entryText = ({ bytes, ...rest }: LogEntry): unknown => ({
+const entryText = ({ bytes, lease: _, ...rest }: LeasedEntry): unknown => ({
   ...rest,
   bytes: `${bytes.length} ${crc32c(bytes)}`,
 });

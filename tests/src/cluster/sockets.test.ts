@@ -43,7 +43,7 @@ test('over real sockets entries of all sizes arrive unchanged, and the end of a 
   await waitUntil('20 messages', () => heard[1].messages.length === 20);
   for (const received of heard[1].messages) {
     const arrived = received.kind === 'append' ? received.entries : [];
-    const isSame = arrived.map(({ bytes, ...rest }, at) => {
+    const isSame = arrived.map(({ bytes, lease: _, ...rest }, at) => {
       const { bytes: sent, ...others } = entries[at]!;
       return bytes.equals(sent) && JSON.stringify(rest) === JSON.stringify(others);
     });

@@ -37,7 +37,8 @@ class Model {
   durableIndex = this.openedIndex;
   appliedIndex = this.openedIndex;
   ackedIndex = this.openedIndex;
-  releasedIndex = this.openedIndex;
+  /** Reported as stored while it was durable. */
+  writtenIndex = this.openedIndex;
   requests: Request[] = [];
   readonly expected = { answers: [] as string[], releases: [] as string[] };
   readonly seen = { answers: [] as string[], releases: [] as string[] };
@@ -66,6 +67,10 @@ class Model {
 
   get lastIndex(): number {
     return this.openedIndex + this.entries.length;
+  }
+
+  get releasedIndex(): number {
+    return Math.min(this.writtenIndex, this.appliedIndex);
   }
 
   at(index: number): Entry | undefined {
@@ -101,7 +106,7 @@ class Model {
   store(index: number, durableIndex: number): void {
     this.storedIndex = Math.max(this.storedIndex, index);
     this.durableIndex = Math.max(this.durableIndex, durableIndex);
-    this.releasedIndex = Math.max(this.releasedIndex, Math.min(index, this.durableIndex));
+    this.writtenIndex = Math.max(this.writtenIndex, Math.min(index, this.durableIndex));
     this.#settle();
     assert(this.acks.stored(index, this.at(index)?.term ?? 0));
   }
@@ -141,7 +146,7 @@ class Model {
   replace(lastIndex: number): void {
     this.#cut(this.openedIndex + 1);
     this.openedIndex = this.storedIndex = this.durableIndex = this.appliedIndex = lastIndex;
-    this.ackedIndex = this.releasedIndex = lastIndex;
+    this.ackedIndex = this.writtenIndex = lastIndex;
     this.acks.restart(lastIndex);
     this.term++;
   }
@@ -187,7 +192,7 @@ class Model {
     for (const entry of this.entries.splice(fromIndex - this.openedIndex - 1)) this.#release(entry);
     this.storedIndex = Math.min(this.storedIndex, fromIndex - 1);
     this.durableIndex = Math.min(this.durableIndex, fromIndex - 1);
-    this.releasedIndex = Math.min(this.releasedIndex, fromIndex - 1);
+    this.writtenIndex = Math.min(this.writtenIndex, fromIndex - 1);
   }
 
   #release(entry: Entry): void {

@@ -1,5 +1,6 @@
 import { ErrorCode } from '../../../../protocol';
-import type { AppendOutcome, DeleteRecordsOutcome, Lease } from '../../../../src/partition/types';
+import type { Lease } from '../../../../src/base/lease';
+import type { AppendOutcome, DeleteRecordsOutcome } from '../../../../src/partition/types';
 import { Lifetime } from '../../../sim/scheduler';
 import { textBatch } from '../../../support/fixtures';
 import { PartitionWorld, Reply, shown } from '../../../support/partition-world';
