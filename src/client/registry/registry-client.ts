@@ -225,6 +225,7 @@ export class RegistryClient {
     const http = isSecure ? await import('node:https') : await import('node:http');
     const secure =
       isSecure && tls !== null ? (await import('../../host/node/secure-server')).clientOptions : null;
+    const sameSubject = isSecure ? await import('../../host/node/same-subject') : null;
     if (this.#isClosed) throw new RegistryError('The client of the schema registry is closed');
     let agent = this.#agents.get(url.protocol);
     if (agent === undefined) {
@@ -240,6 +241,7 @@ export class RegistryClient {
     };
     const path = url.pathname.replace(/\/+$/, '') + target;
     const request = http.request(url, { agent, headers, method, path }).on('socket', withSocketOptions);
+    request.on('socket', (socket) => request.reusedSocket || sameSubject?.acceptNamesakes(socket, tls));
     let timeout: Error | null = null;
     // One deadline for connecting, sending and reading.
     const timer = setTimeout(() => {

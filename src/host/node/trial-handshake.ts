@@ -1,5 +1,6 @@
 import { Duplex } from 'node:stream';
 import type { TlsSettings } from '../host';
+import { acceptNamesakes } from './same-subject';
 import { checkClient, contextOptions, tls } from './secure-server';
 import { trustOf } from './trust';
 
@@ -67,11 +68,15 @@ export function tryHandshake(
       rejectUnauthorized: false,
       checkServerIdentity: () => undefined,
     });
-    socket.on('error', fail).on('secureConnect', () => {
-      const code = String(socket.authorizationError);
-      const isAccepted = socket.authorized || (client === null && code !== 'INVALID_PURPOSE');
-      finish(isAccepted ? null : `the server is rejected, because its certificate is not accepted: ${code}`);
-    });
+    acceptNamesakes(socket, client, () => nowMs)
+      .on('error', fail)
+      .on('secureConnect', () => {
+        const code = String(socket.authorizationError);
+        const isAccepted = socket.authorized || (client === null && code !== 'INVALID_PURPOSE');
+        finish(
+          isAccepted ? null : `the server is rejected, because its certificate is not accepted: ${code}`,
+        );
+      });
   } catch (error) {
     fail(error as Error);
   }

@@ -2,6 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { Web, WebOptions } from '../host';
+import { acceptNamesakes } from './same-subject';
 import { clientOptions } from './secure-server';
 import { withSocketOptions } from './socket-options';
 
@@ -50,6 +51,7 @@ class Download {
       };
       const request = send(url, { ...options, ...post }, (response) => this.#receive(url, response));
       request.on('socket', withSocketOptions);
+      if (isSecure) request.on('socket', (socket) => acceptNamesakes(socket, tls));
       request.on('error', (error) => this.#request === request && this.#end(error, null));
       this.#request = request;
       request.end(form?.body);

@@ -4,6 +4,7 @@ import { request as plainRequest } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { TlsSettings } from '../../../host/host';
+import { acceptNamesakes } from '../../../host/node/same-subject';
 import { clientOptions } from '../../../host/node/secure-server';
 import { withSocketOptions } from '../../../host/node/socket-options';
 import type { Api, ApiRequest, ApiResponse } from '../../../http/api';
@@ -92,6 +93,7 @@ async function forward(
         // With a new connection it is certain whether the request can have arrived.
         agent: false,
       }).on('socket', withSocketOptions);
+      if (isSecure) request.on('socket', (socket) => acceptNamesakes(socket, tls));
       const limit = (timeoutMs: number): void => {
         clearTimeout(timer);
         // One deadline for connecting, and one for the whole response.
