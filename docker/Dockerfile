@@ -43,5 +43,5 @@ VOLUME /var/lib/kafka/data
 EXPOSE 9092
 HEALTHCHECK --interval=3s --timeout=5s --start-period=60s \
   CMD curl -fs "http://localhost:${KAFKA_ADMIN_PORT:-9644}/healthz" || curl -fsk "https://localhost:${KAFKA_ADMIN_PORT:-9644}/healthz"
-ENTRYPOINT ["/entrypoint.sh"]
-CMD ["/etc/kafka/docker/run"]
+ENTRYPOINT ["/usr/share/pyralog/entrypoint"]
+CMD ["start"]

@@ -3,42 +3,66 @@
 set -eu
 here=$(dirname "$0")
 
-# place FILE PATH...: FILE at the first path, and links to it at the others.
+# place FILE PATH...: a copy of FILE at each path. A file that is mounted on a link would replace its target too.
 place() {
-  file=$1 first=$2
-  shift 2
-  mkdir -p "$(dirname "$first")"
-  cp "$here/$file" "$first"
-  chmod a+rx "$first"
+  file=$1
+  shift
+  for path; do install -D -m 755 "$here/start-files/$file" "$path"; done
+}
+
+# script LINE PATH...: a script of one line at each path.
+script() {
+  line=$1
+  shift
   for path; do
-    mkdir -p "$(dirname "$path")"
-    ln -s "$first" "$path"
+    rm -f "$path"
+    printf '#!/bin/sh\n%s\n' "$line" >"$path"
+    chmod 755 "$path"
   done
 }
 
+# place_all FOLDER TARGET: the files of a folder.
+place_all() { install -D -m 755 -t "$2" "$here/start-files/$1"/*; }
+
 for folder in /opt/kafka/bin /opt/bitnami/kafka/bin /usr/bin; do
   pyralog tools install "$folder"
+  # Users edit or replace these two.
+  for tool in kafka-server-start kafka-run-class; do
+    script "exec pyralog $tool \"\$@\"" "$folder/$tool" "$folder/$tool.sh"
+  done
 done
-place zookeeper-server-start /usr/bin/zookeeper-server-start /opt/kafka/bin/zookeeper-server-start.sh
+place helpers/zookeeper-server-start /usr/bin/zookeeper-server-start /opt/kafka/bin/zookeeper-server-start.sh
+place helpers/service-start /usr/bin/schema-registry-start /usr/bin/kafka-rest-start
+place helpers/ub /usr/bin/ub /usr/bin/dub
+place helpers/wait-for-port /usr/bin/wait-for-port
 
-# The scripts that start the broker, the registry or the proxy.
-place start /etc/kafka/docker/run /etc/kafka/docker/launch /etc/confluent/docker/run /etc/confluent/docker/launch \
-  /opt/bitnami/scripts/kafka/run.sh /run.sh /usr/bin/start-kafka.sh
-place service-start /usr/bin/schema-registry-start /usr/bin/kafka-rest-start
-
-place entrypoint /entrypoint.sh /opt/bitnami/scripts/kafka/entrypoint.sh /docker-entrypoint.sh /__cacert_entrypoint.sh
-place tune-malloc.sh /usr/share/pyralog/tune-malloc.sh
+place_all own /usr/share/pyralog
+install -m 644 "$here/tune-malloc.sh" /usr/share/pyralog/
 pyralog --help | sed -n 's/^  pyralog \([a-z-]*\).*/\1/p' >/usr/share/pyralog/commands
 grep -qx topic /usr/share/pyralog/commands
 
-# The setup steps of those images. The broker needs none, but users' scripts run, source or edit them.
-place configure /etc/confluent/docker/configure
-for step in /etc/confluent/docker/ensure /etc/confluent/docker/bash-config /opt/bitnami/scripts/kafka/setup.sh \
-  /opt/bitnami/scripts/kafka-env.sh; do
-  echo '#!/bin/sh' >"$step"
-  chmod a+rx "$step"
+# The start files of Apache and Confluent. Scripts edit them as the user of the container.
+place_all apache /etc/kafka/docker
+place_all confluent /etc/confluent/docker
+chmod -R a+rwx /etc/kafka/docker /etc/confluent/docker
+
+# Those of Bitnami.
+scripts=/opt/bitnami/scripts
+for step in entrypoint.sh setup.sh run.sh; do place "bitnami/$step" "$scripts/kafka/$step"; done
+place bitnami/kafka-env.sh $scripts/kafka-env.sh
+for library in bitnami file fs kafka log net os service validations; do
+  script '. /usr/share/pyralog/bitnami.sh' "$scripts/lib$library.sh"
 done
-chmod -R a+rwx /etc/confluent/docker
+script "exec $scripts/kafka/entrypoint.sh \"\$@\"" /entrypoint.sh
+script "exec $scripts/kafka/run.sh \"\$@\"" /run.sh
+install -d /docker-entrypoint-initdb.d
+
+# The entry points of Apache and Debezium, and the command of wurstmeister.
+script 'exec /usr/share/pyralog/run-command "$@"' /__cacert_entrypoint.sh /docker-entrypoint.sh
+script 'exec pyralog start --env "$@"' /usr/bin/start-kafka.sh
+
+md5sum /etc/kafka/docker/* /etc/confluent/docker/* $scripts/kafka/* $scripts/kafka-env.sh /entrypoint.sh /run.sh \
+  /__cacert_entrypoint.sh /docker-entrypoint.sh /usr/bin/start-kafka.sh >/usr/share/pyralog/start-files.md5
 
 # The configuration directories, which any user may edit. The broker compares their files with the unedited sample.
 install -m 644 "$here/config/server.properties" /usr/share/pyralog/

@@ -13,8 +13,12 @@ export const engine = (): string => (isInstalled('podman') ? 'podman' : 'docker'
 export const composeArgs = (): readonly [string, ...string[]] =>
   isInstalled('docker-compose') ? ['docker-compose'] : ['docker', 'compose'];
 
-/** Builds the image as README.md says. Where the registries have certificates of their own, the build gets them. */
+/**
+ * Builds the image as README.md says. Where the registries have certificates of their own, the build gets them.
+ * With KEEP_IMAGE=1, the image of the last run is used.
+ */
 export async function buildImage(name = IMAGE, folder = '.', options: readonly string[] = []): Promise<void> {
+  if (process.env.KEEP_IMAGE === '1' && name === IMAGE) return;
   const certificates = process.env.NODE_EXTRA_CA_CERTS;
   const secret = certificates === undefined ? [] : ['--secret', `id=certificates,src=${certificates}`];
   // The format of Docker has health checks.

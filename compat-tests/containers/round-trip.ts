@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
-import { Kafka, logLevel } from 'kafkajs';
+import { Kafka, type KafkaConfig, logLevel } from 'kafkajs';
 import { freshTopic } from '../suite';
 import { createAndWait, untilJoined } from '../topics';
 
+type Security = Pick<KafkaConfig, 'sasl' | 'ssl'>;
+
 /** A client outside of all containers, which reaches the broker by published ports alone. */
-export function clientOf(bootstrap: string): Kafka {
+export function clientOf(bootstrap: string, security: Security = {}): Kafka {
   return new Kafka({
+    ...security,
     brokers: [bootstrap],
     logLevel: logLevel.NOTHING,
     connectionTimeout: 2_000,
@@ -14,8 +17,12 @@ export function clientOf(bootstrap: string): Kafka {
 }
 
 /** Creates a topic, writes to each of its partitions and reads it as a member of a group. */
-export async function roundTrip(bootstrap: string, replicationFactor = 1): Promise<void> {
-  const kafka = clientOf(bootstrap);
+export async function roundTrip(
+  bootstrap: string,
+  replicationFactor = 1,
+  security: Security = {},
+): Promise<void> {
+  const kafka = clientOf(bootstrap, security);
   const topic = freshTopic('containers');
   const admin = kafka.admin();
   const producer = kafka.producer();

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -21,13 +21,16 @@ export const imageSuite: Suite = {
   broker: null,
   timeoutMs: 300_000,
   prepare: buildImage,
-  run: ({ report }) => triesImage(report),
+  run: async ({ report }) => {
+    await triesImage(report);
+    await triesInitScripts(report);
+  },
 };
 
 /** The image under the modules of testcontainers for Kafka, which know other images. */
 export const containersSuite: Suite = {
   name: 'containers',
-  programs: ['go', 'java', 'mvn', 'python3'],
+  programs: ['go', 'java', 'mvn', 'openssl', 'python3'],
   broker: null,
   ignoresProblems: 'the modules remove their containers, and the logs with them',
   timeoutMs: 900_000,
@@ -168,6 +171,31 @@ async function triesImage(report: Report): Promise<void> {
       'bash --version && curl --version && nc -h; sed --version && grep --version && awk 1 /dev/null; wget --version; ps aux; netstat -ltn';
     await container('run', '--rm', IMAGE, 'bash', '-ec', args);
   });
+}
+
+async function triesInitScripts(report: Report): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'pyralog-scripts-'));
+  chmodSync(folder, 0o755);
+  const mount = ['-v', `${folder}:/docker-entrypoint-initdb.d:ro`];
+  const write = (line: string) =>
+    writeFileSync(join(folder, 'first.sh'), `#!/bin/sh\n${line}\n`, { mode: 0o755 });
+  await report.case('an init script does not run again at a restart', () => {
+    write('echo ran >>/tmp/runs');
+    return withContainer(mount, async (id, bootstrap) => {
+      await serves(id, bootstrap);
+      await container('restart', '-t', '20', id);
+      await untilHealthy(id);
+      assert.equal(await container('exec', id, 'cat', '/tmp/runs'), 'ran\n');
+      assert.match(await container('exec', id, 'pyralog', 'topic', 'list'), /numbers/);
+    });
+  });
+  await report.case('an init script that fails ends the start, and the last line names it', async () => {
+    write('exit 3');
+    const { code, stderr } = await tryContainer('run', '--rm', ...mount, IMAGE);
+    assert.equal(code, 1);
+    assert.match(stderr, /first\.sh has failed with exit code 3\n$/);
+  });
+  rmSync(folder, { recursive: true });
 }
 
 /** Clients are told the port of the container, so this one asks inside. */

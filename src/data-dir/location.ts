@@ -1,5 +1,5 @@
 /** Where the store of a data directory is: in the directory itself, or beside the Kafka data that it was imported from. */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
@@ -25,4 +25,13 @@ export const CLUSTER_BACKUP_FILE = 'pyralog-backup.json';
 export function storeDirectory(directory: string): string {
   const imported = importedStore(directory);
   return existsSync(imported) && !existsSync(join(directory, 'identity')) ? imported : directory;
+}
+
+/** The entries of a directory; none if it cannot be read. */
+export function namesIn(directory: string): readonly string[] {
+  try {
+    return readdirSync(directory).sort();
+  } catch {
+    return [];
+  }
 }

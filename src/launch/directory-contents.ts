@@ -1,10 +1,10 @@
 /** Finds out who has written a directory. Changes nothing, and takes what it cannot read for empty. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { decodeIdentity, type JoinedCluster, nodeDisk, readJoinedCluster } from '../../storage';
-import { storeDirectory } from '../data-dir/location';
+import { namesIn, storeDirectory } from '../data-dir/location';
 
-export { storeDirectory };
+export { namesIn, storeDirectory };
 
 /** The data directory of one broker. */
 export interface StoredNode {
@@ -14,14 +14,6 @@ export interface StoredNode {
   readonly clusterId: string;
   /** The first voters of its cluster. */
   readonly founders: readonly number[];
-}
-
-export function namesIn(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory).sort();
-  } catch {
-    return [];
-  }
 }
 
 export const hasIdentity = (directory: string): boolean =>

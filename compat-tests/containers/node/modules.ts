@@ -1,6 +1,7 @@
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { certificatePath, certificateText } from '../../../tests/support/certificates';
 import { runOk } from '../../process';
 import type { Report } from '../../report';
 import { cacheFolder, sourceFolder } from '../../suite';
@@ -15,6 +16,7 @@ interface StartedContainer {
 interface KafkaContainer {
   withExposedPorts(port: number): KafkaContainer;
   withKraft(): KafkaContainer;
+  withSaslSslListener(options: object): KafkaContainer;
   start(): Promise<StartedContainer>;
 }
 
@@ -53,4 +55,28 @@ export async function tryModules(image: string, report: Report): Promise<void> {
   await report.case('Node: KafkaContainer, without ZooKeeper', () =>
     serves(new KafkaContainer(image).withKraft()),
   );
+  const logsIn = async (container: KafkaContainer): Promise<void> => {
+    const [port, passphrase] = [9096, 'store-secret'];
+    const store = join(cacheFolder(name), 'broker.p12');
+    const made = ['-in', certificatePath('broker'), '-out', store, '-passout', `pass:${passphrase}`];
+    await runOk('openssl', ['pkcs12', '-export', ...made]);
+    const started = await container
+      .withSaslSslListener({
+        port,
+        sasl: { mechanism: 'SCRAM-SHA-512', user: { name: 'app', password: 'app-secret' } },
+        keystore: { content: readFileSync(store), passphrase },
+      })
+      .withExposedPorts(9092)
+      .start();
+    try {
+      await roundTrip(`${started.getHost()}:${started.getMappedPort(port)}`, 1, {
+        ssl: { ca: certificateText('ca') },
+        sasl: { mechanism: 'scram-sha-512', username: 'app', password: 'app-secret' },
+      });
+    } finally {
+      await started.stop();
+    }
+  };
+  await report.case('Node: SASL, with its ZooKeeper', () => logsIn(new KafkaContainer(image)));
+  await report.case('Node: SASL, without ZooKeeper', () => logsIn(new KafkaContainer(image).withKraft()));
 }

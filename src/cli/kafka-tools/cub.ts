@@ -2,9 +2,10 @@
 
 import { Cluster, type ClusterOptions, pause } from '../../client/cluster';
 import { unappliedSettings, unappliedWarning } from '../../client/unapplied-settings';
+import { listenersBehind } from '../../config/environment/variables';
 import { illegal, sentenceOf } from './java/errors';
 import { bootstrapWithoutZookeeper, parseServers, readSettings, securityOf } from './shell/connect';
-import { flag, type ParsedOptions, text, whole } from './shell/options';
+import { flag, OptionError, type ParsedOptions, text, whole } from './shell/options';
 import type { ToolOfParts } from './shell/subcommands';
 import type { Terminal } from './shell/terminal';
 
@@ -12,9 +13,11 @@ const ready = {
   'bootstrap-server': text('host:port,...', 'The brokers to connect to'),
   b: text('host:port,...', '', { means: 'bootstrap-server' }),
   bootstrap_broker_list: text('host:port,...', '', { means: 'bootstrap-server' }),
+  'bootstrap-servers': text('host:port,...', '', { means: 'bootstrap-server' }),
   zookeeper: text('host:port', 'For older scripts: connects to $PYRALOG_BOOTSTRAP or localhost:9092'),
   z: text('host:port', '', { means: 'zookeeper' }),
   zookeeper_connect: text('host:port', '', { means: 'zookeeper' }),
+  'zookeeper-connect': text('host:port', '', { means: 'zookeeper' }),
   config: text('file', 'A properties file with client settings'),
   c: text('file', '', { means: 'config' }),
   security: text('protocol', 'PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL'),
@@ -48,6 +51,16 @@ export const cubTool: ToolOfParts = {
       options: httpReady,
       required: [],
       run: (options, terminal) => awaitHttp('/topics', options, terminal),
+    },
+    listeners: {
+      about: 'listeners ADVERTISED: print the listeners that bind these ports on all interfaces',
+      options: {},
+      required: [],
+      run: async ({ others }, terminal) => {
+        if (others.length !== 1) throw new OptionError('expected the advertised listeners as one argument');
+        await terminal.print(`${listenersBehind(others[0]!)}\n`);
+        return 0;
+      },
     },
     'zk-ready': {
       about: 'zk-ready HOST:PORT SECONDS: succeeds immediately, because Kafka no longer uses ZooKeeper',

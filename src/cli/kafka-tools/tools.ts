@@ -16,6 +16,7 @@ import { consoleConsumerTool } from './consoles/consumer';
 import { consoleProducerTool } from './consoles/producer';
 import { cubTool } from './cub';
 import { deleteRecordsTool } from './delete-records';
+import { dockerWrapperTool } from './docker-wrapper';
 import { getOffsetsTool } from './get-offsets';
 import { consumerGroupsTool } from './groups/groups';
 import { installTools } from './install';
@@ -106,6 +107,8 @@ function runClass(
   [className = '', ...args]: readonly string[],
   terminal: Terminal,
 ): Promise<number> | number {
+  if (/(?:^|\.)KafkaDockerWrapper$/.test(className))
+    return runPart(className, dockerWrapperTool, args, terminal);
   const name = toolOfClass(className);
   if (name !== null) return runNamed(name, args, terminal);
   terminal.tell(

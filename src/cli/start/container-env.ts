@@ -1,12 +1,9 @@
 /** `--env`: reads the container's environment and files as the Kafka images do. */
-import { spawnSync } from 'node:child_process';
-import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { dirname, resolve } from 'node:path';
 import { withDefaultAddresses } from '../../config/environment/addresses';
 import { dialects, type Environment, isDialect, readEnvironment } from '../../config/environment/environment';
+import { containerSources, unwritable } from '../../data-dir/container-sources';
 import { isVolume } from '../../data-dir/default-directory';
-import { namesIn, storeDirectory } from '../../launch/directory-contents';
 import type { Logger } from '../../telemetry/logger';
 import { type StartArguments, UsageError } from './arguments';
 
@@ -21,20 +18,12 @@ export function containerSettings(
     throw new UsageError(`--env ${name}: expected ${Object.keys(dialects).join(', ')}, or no value`);
   if (config !== undefined)
     throw new UsageError(`${config} cannot be combined with --env: use a properties file or the environment`);
-  const variables = Object.entries(env).filter((pair): pair is [string, string] => pair[1] !== undefined);
   const overrides = (pattern: RegExp): boolean => override.some((text) => pattern.test(text));
   const sources = {
-    variables: new Map(variables),
+    ...containerSources(env),
     hasOwnAddresses:
       (port ?? nodes ?? processes) !== undefined ||
       overrides(/^\s*(?:(?:advertised\.)?listeners|controller\.quorum\.[\w.]+)\s*=/),
-    file: fileOrNull,
-    isVolume,
-    canWrite: (directory: string) => unwritable(directory) === null,
-    namesIn,
-    storeOf: storeDirectory,
-    run: outputOf,
-    findHost,
   };
   const overridden = override
     .map((text) => /^\s*log\.dirs\s*=(.*)/.exec(text)?.[1]?.trim())
@@ -67,18 +56,6 @@ function interfaces(): readonly string[] {
   }
 }
 
-/** The nearest existing path of a directory and the error for it; null if this user may write there. */
-function unwritable(directory: string): { readonly path: string; readonly code: string | undefined } | null {
-  let path = resolve(directory);
-  try {
-    while (statSync(path, { throwIfNoEntry: false }) === undefined) path = dirname(path);
-    accessSync(path, constants.W_OK);
-    return null;
-  } catch (error) {
-    return { path, code: (error as NodeJS.ErrnoException).code };
-  }
-}
-
 /** A container engine creates a missing host directory as root, and the image does not run as root. */
 function checkVolume(directory: string): void {
   const { code, path = '' } = unwritable(directory) ?? {};
@@ -92,51 +69,6 @@ function checkVolume(directory: string): void {
     `Cannot write to data directory ${directory}: user ${user} may not write to ${path} (EACCES). ${fix} or run the container as root (\`user: root\` in a compose file).`,
   );
 }
-
-/** Settings are read synchronously, and Node has no synchronous resolver. */
-function findHost(names: readonly string[], timeoutMs: number): string | null {
-  const deadlineMs = performance.now() + timeoutMs;
-  for (;;) {
-    for (const name of names) {
-      const { error, status } = spawnSync('getent', ['ahostsv4', name], {
-        stdio: 'ignore',
-        timeout: LOOKUP_MS_MAX,
-      });
-      if (status === 0) return name;
-      if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT') return null;
-    }
-    if (performance.now() >= deadlineMs) return null;
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOOKUP_PAUSE_MS);
-  }
-}
-
-const LOOKUP_MS_MAX = 1_000;
-const LOOKUP_PAUSE_MS = 200;
-
-function fileOrNull(path: string): Uint8Array | null {
-  try {
-    return statSync(path).isFile() ? readFileSync(path) : null;
-  } catch (error) {
-    // ENOTDIR: a parent in the path is a file.
-    if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return null;
-    throw error;
-  }
-}
-
-/** The command may hold secrets, so errors do not repeat it. */
-function outputOf(command: string): string {
-  const { error, signal, status, stdout } = spawnSync('/bin/sh', ['-c', command], {
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'ignore'],
-    timeout: COMMAND_MS_MAX,
-  });
-  if (status === 0) return stdout.trim();
-  throw new Error(
-    status === null ? `${(error as NodeJS.ErrnoException)?.code ?? signal}` : `exit code ${status}`,
-  );
-}
-
-const COMMAND_MS_MAX = 10_000;
 
 /** Scripts and test containers wait for one of these Kafka messages in the log. */
 export const kafkaStartupMessages = (nodeId: number): string =>

@@ -1,6 +1,6 @@
 /** The variables and files of `apache/kafka` and `apache/kafka-native`. */
 import { sampleValues } from '../sample-values';
-import { GENERATED_FILE } from './base-files';
+import { CONFLUENT_FILE } from './base-files';
 import { withSecrets } from './secrets';
 import { addSetting, type Dialect, listenersBehind, propertiesAt, settingsOf } from './variables';
 
@@ -29,7 +29,7 @@ export const apache: Dialect = {
     ['/tmp/kraft-combined-logs', '/tmp/kraft-combined-logs'],
     ['/tmp/kafka-logs', '/tmp/kafka-logs'],
   ],
-  baseFiles: [GENERATED_FILE, '/opt/kafka/config/server.properties'],
+  baseFiles: [CONFLUENT_FILE, '/opt/kafka/config/server.properties'],
   read(sources) {
     const { variables } = sources;
     const named = settingsOf(variables, 'KAFKA_');

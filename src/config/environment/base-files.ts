@@ -3,10 +3,11 @@
 import { hasEmptyValue, isAlwaysRefusedEmpty } from '../empty-values';
 import { isRetentionKey } from '../retention-settings';
 import { sampleValues } from '../sample-values';
+import { isGenerated, originalOf } from './generated-file';
 import { type ContainerSources, type Dialect, type ImageSettings, propertiesAt } from './variables';
 
-/** The file that the `configure` script of Confluent's image writes from the variables. */
-export const GENERATED_FILE = '/etc/kafka/kafka.properties';
+/** The properties file of Confluent's image. */
+export const CONFLUENT_FILE = '/etc/kafka/kafka.properties';
 
 /** An unedited copy of the sample file that the image has in each configuration directory. */
 export const SAMPLE_FILE = '/usr/share/pyralog/server.properties';
@@ -29,7 +30,7 @@ export function withBaseFiles(
     [undefined, sample.values.get(key), sampleValues.get(key)].includes(image.settings.get(key));
   const hasId = !isDefault('node.id') || !isDefault('broker.id');
   for (const path of baseFiles) {
-    const file = propertiesAt(sources, path);
+    const file = propertiesAt(sources, isGenerated(sources, path) ? originalOf(path) : path);
     if (file === null) continue;
     warnings.push(...file.warnings);
     if (file.problem !== null) problems.push(file.problem);

@@ -1,6 +1,6 @@
 /** The variables of `confluentinc/cp-kafka` and of the images that are built on it. */
 import { apache } from './apache';
-import { GENERATED_FILE } from './base-files';
+import { CONFLUENT_FILE } from './base-files';
 import { withSecrets } from './secrets';
 import { addSetting, type Dialect, listenersBehind, settingsOf } from './variables';
 
@@ -13,7 +13,7 @@ export const confluent: Dialect = {
   // A leftover variable can make a file for Apache's image look like one for Confluent's.
   volumes: apache.volumes,
   // Files for wurstmeister's image often have the same variables.
-  baseFiles: [GENERATED_FILE, '/opt/kafka/config/server.properties'],
+  baseFiles: [CONFLUENT_FILE, '/opt/kafka/config/server.properties'],
   read(sources) {
     const { variables } = sources;
     const named = settingsOf(variables, 'KAFKA_');

@@ -88,7 +88,7 @@ export function locateData(sources: ContainerSources, candidates: Candidates): D
       `${other} also contains the data of a broker, but ${directory} is used. Choose one with log.dirs`,
   );
   if (![directory, ...others].some((path) => path === wanted || partOf(path) === wanted))
-    warnings.push(`The data stays in ${directory}, where an earlier start stored it; ${wanted} is not used`);
+    warnings.push(staysWarning(directory, wanted));
   const isInUse = ([mountPoint]: Volume): boolean =>
     [directory, wanted, ...others].some((path) => `${path}/`.startsWith(`${mountPoint}/`));
   // With an explicit directory on a volume, another volume leaves no doubt.
@@ -102,6 +102,23 @@ export function locateData(sources: ContainerSources, candidates: Candidates): D
   }
   return { directory, warnings };
 }
+
+/** A start script may name another directory in a generated file, but that must not leave existing data behind. */
+export function withEditedDirectory(
+  location: DataLocation,
+  generated: ReadonlyMap<string, string> | undefined,
+  sources: ContainerSources,
+): DataLocation {
+  const { directory } = location;
+  const edited = generated?.get('log.dirs') || generated?.get('log.dir') || directory;
+  if (edited === directory) return location;
+  return hasData(sources, directory) && !hasData(sources, edited)
+    ? { directory, warnings: [staysWarning(directory, edited)] }
+    : { directory: edited, warnings: [] };
+}
+
+const staysWarning = (directory: string, wanted: string): string =>
+  `The data stays in ${directory}, where an earlier start stored it; ${wanted} is not used`;
 
 /** Whether a volume above the data directory has only other contents, such as certificates or scripts. */
 function hasOtherPurpose({ namesIn }: ContainerSources, [mountPoint, directory]: Volume): boolean {

@@ -7,15 +7,16 @@ import { bitnami } from './bitnami';
 import { confluent } from './confluent';
 import { confluentLocalDefaults } from './confluent-local';
 import { createdTopics, type TopicSpecs } from './created-topics';
-import { type DataLocation, hasData, locateData, storedNodeId } from './data-location';
+import { type DataLocation, hasData, locateData, storedNodeId, withEditedDirectory } from './data-location';
 import { debezium } from './debezium';
+import { generatedFile, withGeneratedFile } from './generated-file';
 import { emptyVariablesOf, ignoredVariables, realSettingOf } from './ignored-variables';
 import { type DialectName, dialectOf, rivalsOf, suitsDebezium } from './image-choice';
 import { withLongerRetention } from './longer-retention';
 import { withSecurityVariables } from './security-variables';
 import { expectedId, otherBrokers } from './several-brokers';
 import { defaultRoleOf, nodeIdIn, unusedVariables, withDebeziumVariables } from './single-image-variables';
-import { withStagedUsers } from './staged-users';
+import { withFormatted, withStagedUsers } from './staged-users';
 import { LOGIN_FILE, loginFileOf } from './users';
 import {
   type ContainerSources,
@@ -72,14 +73,23 @@ export function readEnvironment(
   const spellings = (name === null ? PREFIXES : []).map((prefix) => settingsOf(sources.variables, prefix));
   const guessed = withLongerRetention(plain, [...spellings, ...rivals], dialect);
   const read = withDefaults(mayBeDebezium ? withDebeziumVariables(guessed, sources) : guessed, dialect);
+  const generated = generatedFile(sources);
   const location =
     ownDirectory === undefined
-      ? locationOf(sources, plain, rivals, spellings, expectedId(read))
+      ? withEditedDirectory(
+          locationOf(sources, plain, rivals, spellings, expectedId(read)),
+          generated?.values,
+          sources,
+        )
       : { directory: ownDirectory, warnings: [] };
   const { directory } = location;
   // The directory of `--nodes` has one for each node.
   const isUsed = hasData(sources, directory) || hasData(sources, `${directory}/0`);
-  const image = withStoredId(read, storedNodeId(sources, directory), [plain, ...rivals]);
+  const edited = withGeneratedFile(
+    withStoredId(read, storedNodeId(sources, directory), [plain, ...rivals]),
+    generated,
+  );
+  const image = withStagedUsers(withFormatted(edited, directory, sources), sources);
   const settings = new Map(image.settings);
   if (directory !== settings.get('log.dir')) settings.set('log.dirs', directory);
   // As in all images, the id applies only to a new directory; an existing one keeps its id.
@@ -118,7 +128,7 @@ export function readEnvironment(
 
 function readAs(dialect: DialectName, sources: ContainerSources): Reading {
   const own = withSecurityVariables(withLoginFile(dialects[dialect].read(sources), sources), sources);
-  return { ...withStagedUsers(withBaseFiles(own, dialects[dialect], sources), sources), dialect };
+  return { ...withBaseFiles(own, dialects[dialect], sources), dialect };
 }
 
 function withDefaults(image: ImageSettings, dialect: DialectName): ImageSettings {

@@ -25,7 +25,7 @@ export function isBroker(args: readonly string[]): boolean {
   );
   const name = basename(args[at] ?? '');
   if (/^kafka-server-start(?:\.sh)?$/.test(name)) return true;
-  return /^pyralog(?:\.js)?$/.test(name) && args[at + 1] === 'start';
+  return /^pyralog(?:\.js)?$/.test(name) && /^(?:kafka-server-)?start$/.test(args[at + 1] ?? '');
 }
 
 /** Lists the processes of a Unix system. */

@@ -1,6 +1,5 @@
 // Adding a variable that the original image ignores changes no setting, in every compose file of the container suite.
-import { readdirSync, readFileSync } from 'node:fs';
-import { KEYS_WITH_EMPTY_VALUE } from '../../../../src/config/empty-values';
+import { readdirSync } from 'node:fs';
 import { readEnvironment } from '../../../../src/config/environment/environment';
 import { brokersOf, FOLDER, ignoredBy, sourcesOf, type Variables } from './compose-brokers';
 
@@ -178,9 +177,4 @@ test('an empty cleanup policy gets a warning, because it may come from an unset 
   expect(readEnvironment(sourcesOf({ ...KRAFT, KAFKA_LOG_CLEANUP_POLICY: '' }), null).warnings).toEqual([
     expect.stringMatching(/^KAFKA_LOG_CLEANUP_POLICY is empty, which turns off retention/),
   ]);
-});
-
-test("the image's configure script keeps the same empty values", () => {
-  const [, patterns] = /^ +(.*)\) ;;$/m.exec(readFileSync('docker/configure', 'utf8'))!;
-  expect(patterns!.replace('*', '').split(' | ')).toEqual(KEYS_WITH_EMPTY_VALUE);
 });
