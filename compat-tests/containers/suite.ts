@@ -195,6 +195,19 @@ async function triesInitScripts(report: Report): Promise<void> {
     assert.equal(code, 1);
     assert.match(stderr, /first\.sh has failed with exit code 3\n$/);
   });
+  await report.case('a read-only properties file fails only a script that depends on it', async () => {
+    write('true');
+    await withContainer(['--read-only', ...mount], serves);
+    const { code, stderr } = await tryContainer(
+      'run',
+      '--rm',
+      '--read-only',
+      IMAGE,
+      '/etc/confluent/docker/configure',
+    );
+    assert.equal(code, 1);
+    assert.match(stderr, /not written to \/etc\/kafka\/kafka\.properties, because .* read-only/);
+  });
   rmSync(folder, { recursive: true });
 }
 

@@ -64,8 +64,12 @@ function setup(path: string, terminal: Terminal): number {
   if (environment.problems.length > 0) return 1;
   const obstacle = obstacleTo(path, sources);
   if (obstacle !== null) {
-    terminal.tell(`Warning: the variables are not written to ${path}, because ${obstacle}\n`);
-    return 0;
+    // The image's own last step reads the variables too. Any other might start a broker without its security settings.
+    const isOptional = sources.variables.get('PYRALOG_GENERATED_OPTIONAL') === 'true';
+    terminal.tell(
+      `${isOptional ? 'Warning' : 'Error'}: the variables are not written to ${path}, because ${obstacle}\n`,
+    );
+    return isOptional ? 0 : 1;
   }
   const original = isGenerated(sources, path) ? null : sources.file(path);
   if (original !== null) writeFileSync(originalOf(path), original);
