@@ -1,11 +1,13 @@
 /**
  * KafkaJS adds a partition to a transaction only to write to it at once. If that partition has no records at the commit, the
- * client has dropped them without an error. See docs/internals/decisions/0039-old-producers.md.
+ * client has dropped them without an error, unless the partition has refused them. See docs/internals/decisions/0039-old-producers.md.
  */
-import { asProducerId } from '../../protocol';
+import { asProducerId, ErrorCode } from '../../protocol';
 import { json, peerCall } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import type { MissingRecordsCheck, TopicPartition } from '../coordinator/transaction/types';
+import type { TransactionalWrites } from '../handlers/handler';
+import { isRetried } from '../handlers/rejected-batches';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import type { Metadata } from '../metadata/types';
 import type { Partition, Partitions } from '../partition/types';
@@ -24,6 +26,8 @@ const lacksRecordsCall = peerCall({
 });
 
 const CALL_TIMEOUT_MS = 1_000;
+/** For each partition. The oldest is forgotten. */
+const REFUSED_PRODUCERS_MAX = 100;
 
 interface Services {
   readonly nodeId: number;
@@ -31,14 +35,25 @@ interface Services {
   readonly partitions: Partitions;
 }
 
-export class MissingRecords implements MissingRecordsCheck {
+export class MissingRecords implements MissingRecordsCheck, TransactionalWrites {
   readonly #services: () => Services;
   readonly #peers: Peers;
+  /** The producers whose last batch got an error that the application sees. It may commit the rest knowingly. */
+  readonly #refused = new WeakMap<Partition, Set<number>>();
 
   constructor(services: () => Services, peers: Peers) {
     this.#services = services;
     this.#peers = peers;
     lacksRecordsCall.handle(peers, (question, respond) => respond(this.#lacksRecords(question)));
+  }
+
+  noteResult(partition: Partition, producerId: number, errorCode: number): void {
+    const known = this.#refused.get(partition);
+    known?.delete(producerId);
+    if (errorCode === ErrorCode.NONE || isRetried(errorCode)) return;
+    const refused = (known ?? new Set<number>()).add(producerId);
+    if (refused.size > REFUSED_PRODUCERS_MAX) refused.delete(refused.values().next().value!);
+    this.#refused.set(partition, refused);
   }
 
   /** Reports true only on the word of a leader, because the transaction is then aborted. */
@@ -71,7 +86,8 @@ export class MissingRecords implements MissingRecordsCheck {
   #lacksRecords({ partitions, producerId }: Question): boolean {
     return partitions.some(({ index, topicId }) => {
       const partition = this.#services().partitions.get(topicId, index);
-      return partition?.isReady === true && !partition.hasOpenTransaction(asProducerId(producerId));
+      if (partition?.isReady !== true || this.#refused.get(partition)?.has(producerId)) return false;
+      return !partition.hasOpenTransaction(asProducerId(producerId));
     });
   }
 }

@@ -13,7 +13,7 @@ type Response = InputOf<typeof EndTxnResponse>;
  * Behaviour: responds once the decision is stored; the markers are written afterwards. Retrying the same
  * decision succeeds, the opposite one gets INVALID_TXN_STATE.
  * In a cluster, a commit of v1 becomes an abort and gets INVALID_TXN_STATE if the client may be KafkaJS and
- * has written nothing to a partition that it added.
+ * has sent nothing to a partition that it added.
  * Up to v1, a broker that is not the coordinator forwards the request, as it does with old versions of Produce.
  * Versions: v2 PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before); v5 returns the producer id and epoch for the
  * next transaction, and accepts an abort of an empty one (KIP-890).

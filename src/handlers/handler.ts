@@ -14,7 +14,7 @@ import type { MetadataRecord } from '../metadata/records';
 import type { Metadata, MetadataImage } from '../metadata/types';
 import type { RecordConverter } from '../old-formats/converter';
 import type { FetchMemory } from '../partition/fetch-memory';
-import type { Partitions } from '../partition/types';
+import type { Partition, Partitions } from '../partition/types';
 import type { CompactionHolds } from '../partition/upkeep/compaction-holds';
 import type { ReplicaVerifier } from '../partition/verify/verifier';
 import type { ClientQuotas } from '../quotas/client-quotas';
@@ -41,6 +41,7 @@ import type { AwaitedOffsets } from './awaited-offsets';
 import type { FetchSessions } from './fetch/fetch-sessions';
 import type { Forwarder } from './forwarder';
 import type { PendingResponse } from './pending-response';
+import type { ProducerHabits } from './producer-habits';
 import type { RejectedBatches } from './rejected-batches';
 import type { RequestOrder } from './request-order';
 
@@ -101,22 +102,27 @@ export interface OldProducer {
   readonly forwarder: Forwarder;
   /** Of its last request. */
   clientId: string | null;
+  /** The last one that a request has named. */
+  transactionalId: string | null;
   requestedMs: number;
   /** The end of the last throttle time that it was told. Until then, KafkaJS queues its requests where no broker can see them. */
   throttledUntilMs: number;
-  expectsResponses: boolean;
-  /** It has sent several idempotent records at once. KafkaJS then queues further requests where no broker can see them. */
-  mayQueue: boolean;
+  readonly habits: ProducerHabits;
   /** This broker is stopping, and the next request must fail, so that the client refreshes its metadata. */
   mustLeave: boolean;
+  /** Set while this broker is stopping. Ends the connection if it is unused, and calls back once the client has noticed. */
+  dismiss: ((done: () => void) => void) | null;
 }
 
 export type ProduceHandler = Handler<ProduceRequest, InputOf<typeof ProduceResponse>>;
 
+/** `waiting`: only those whose calls may wait before they write. See `ProducerHabits.mayWait`. */
+export type HeldProducers = 'all' | 'waiting' | 'none';
+
 /** See `old-producers.ts`. */
 export interface OldProducers {
   /** Call it for each request of a version that KafkaJS uses. Returns null for a client that cannot be KafkaJS. */
-  note(context: RequestContext): OldProducer | null;
+  note(context: RequestContext, transactionalId: string | null): OldProducer | null;
   /** For Produce v3 to v7. `produce` finds the forwarder on the connection. */
   handle(
     request: ProduceRequest,
@@ -124,10 +130,21 @@ export interface OldProducers {
     produce: ProduceHandler,
   ): Handled<InputOf<typeof ProduceResponse>>;
   /** Makes the other brokers delay their responses, so that clients which await their sends stop sending. */
-  holdElsewhere(isOn: boolean): void;
+  holdElsewhere(held: HeldProducers): void;
+  /** Await it before responding to EndTxn: only then is no call in progress, so that stopping brokers can end their connections. */
+  dismissElsewhere(transactionalId: string): Promise<void>;
+  /** Whether another broker has just had a request with this producer's transactional id. True unless all deny it. */
+  isTransactingElsewhere(producer: OldProducer): Promise<boolean>;
+  /** Aborts this producer's transaction, and fails its later requests. */
+  fence(producer: OldProducer): Promise<void>;
   /** Whether Metadata must list a broker that is stopping. KafkaJS would disconnect from it, and fail its queued requests. */
   keepsListed(nodeId: number, context: RequestContext): boolean;
   close(): void;
+}
+
+export interface TransactionalWrites {
+  /** Call it with the result of each transactional batch of a version that KafkaJS uses. */
+  noteResult(partition: Partition, producerId: number, errorCode: number): void;
 }
 
 export interface BrokerServices {
@@ -171,7 +188,7 @@ export interface BrokerServices {
   /** null for a single broker. */
   readonly oldProducers: OldProducers | null;
   /** null for a single broker. */
-  readonly missingRecords: MissingRecordsCheck | null;
+  readonly missingRecords: (MissingRecordsCheck & TransactionalWrites) | null;
   readonly awaitedOffsets: AwaitedOffsets;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;

@@ -4,25 +4,28 @@
  * See docs/internals/decisions/0039-old-producers.md.
  */
 import { ErrorCode, type InputOf, type ProduceRequest, type ProduceResponse } from '../../protocol';
-import { HEADER_SIZE_BYTES, leaderEpochOf, producerEpochOf } from '../../protocol/batch';
-import { json, peerCall, peerNotice } from '../cluster/peer-message';
+import { inOrder } from '../base/in-order';
+import { json, noBody, peerCall, peerNotice } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
 import type { Timer } from '../host/host';
 import type { TopicImage } from '../metadata/types';
 import type { Caller } from '../security/principal';
 import { asIs, delayed } from './delayed';
+import { fence } from './forwarded-transactions';
 import { Forwarder, type PartitionName } from './forwarder';
 import type {
   BrokerServices,
   ConnectionInfo,
   Handled,
+  HeldProducers,
   OldProducer,
   OldProducers,
   ProduceHandler,
   RequestContext,
 } from './handler';
-import { SETTLED_MS, sequencedBatch } from './rejected-batches';
+import { hasProducerEpoch, ProducerHabits } from './producer-habits';
+import { SETTLED_MS } from './rejected-batches';
 import type { OpenTunnel, RequestTunnel } from './request-tunnel';
 import { RollCall } from './roll-call';
 import { currentStateOf, findTopic } from './topics';
@@ -30,15 +33,25 @@ import { handledLater, withPromise } from './with-promise';
 
 type Response = InputOf<typeof ProduceResponse>;
 
-/** The sender is stopping: delay the responses to old producers for this many milliseconds. 0 ends the delay. */
-const holdNotice = peerNotice({ name: 'old-producers.hold', since: '0.8.0', body: json<number>() });
+/** The sender is stopping: delay the responses to these old producers, for three seconds at most. */
+const holdNotice = peerNotice({ name: 'old-producers.hold', since: '0.8.0', body: json<HeldProducers>() });
 
-/** Whether an old producer with this client id has just written to the receiver, or is throttled by it. */
+type Writer = Pick<OldProducer, 'clientId'> | Pick<OldProducer, 'transactionalId'>;
+
+/** Whether an old producer with this client id or transactional id has just written to the receiver, or is throttled by it. */
 const isWritingCall = peerCall({
   name: 'old-producers.is-writing',
   since: '0.8.0',
-  request: json<string | null>(),
+  request: json<Writer>(),
   response: json<boolean>(),
+});
+
+/** The producer with this transactional id awaits the end of a transaction. A stopping receiver ends its connections first. */
+const dismissCall = peerCall({
+  name: 'old-producers.dismiss',
+  since: '0.8.0',
+  request: json<string>(),
+  response: noBody,
 });
 
 /** The last one of KafkaJS. */
@@ -49,6 +62,8 @@ const HOLD_MS_MAX = 3_000;
 /** Covers a whole hold. */
 const WRITING_MS = HOLD_MS_MAX + 1_000;
 const CALL_TIMEOUT_MS = 1_000;
+/** Longer than a dismissal, because a stopping broker that reacted later would end a connection during the next call. */
+const DISMISS_TIMEOUT_MS = 10_000;
 /** The last one of KafkaJS. */
 const METADATA_VERSION_MAX = 6;
 
@@ -64,8 +79,8 @@ export class ClusterOldProducers implements OldProducers {
   /** When a batch was first forwarded to the present leader, by the partition's object in the metadata image. */
   readonly #forwarded = new WeakMap<object, { readonly leaderEpoch: number; readonly sinceMs: number }>();
   /** By the node id of the stopping broker. */
-  readonly #holds = new Map<number, Timer>();
-  readonly #heldResponses: (() => void)[] = [];
+  readonly #holds = new Map<number, { readonly held: HeldProducers; readonly timer: Timer }>();
+  readonly #heldResponses = new Map<() => void, ProducerHabits>();
   readonly #rollCall: RollCall;
   /** The brokers that have a replica of the topic. */
   readonly #holders = new WeakMap<TopicImage, ReadonlySet<number>>();
@@ -80,48 +95,105 @@ export class ClusterOldProducers implements OldProducers {
     this.#peers = peers;
     this.#tunnelTo = tunnelTo;
     this.#rollCall = new RollCall(peers, () => services().host.monotonic);
-    holdNotice.handle(peers, (holdMs, { nodeId }) => this.#hold(nodeId, holdMs));
-    isWritingCall.handle(peers, (clientId, respond) => respond(this.#isWriting(clientId)));
+    holdNotice.handle(peers, (held, { nodeId }) => this.#hold(nodeId, held));
+    isWritingCall.handle(peers, (writer, respond) => respond(this.#isWriting(writer)));
+    dismissCall.handle(peers, (id, respond) => this.#dismiss(id, () => respond(null)));
   }
 
-  note({ broker, connection, header }: RequestContext): OldProducer | null {
+  note({ broker, connection, header }: RequestContext, transactionalId: string | null): OldProducer | null {
     if (!mayBeKafkaJs(connection)) return null;
     connection.oldProducer ??= this.#newProducer(connection);
     connection.oldProducer.clientId = header.clientId;
+    if (transactionalId !== null) connection.oldProducer.transactionalId = transactionalId;
     connection.oldProducer.requestedMs = broker.host.monotonic.nowMs();
     return connection.oldProducer;
   }
 
   handle(request: ProduceRequest, context: RequestContext, produce: ProduceHandler): Handled<Response> {
-    const producer = hasProducerEpoch(request) ? this.note(context) : null;
+    const producer = hasProducerEpoch(request) ? this.note(context, request.transactionalId) : null;
     if (producer === null) return produce.handle(request, context);
-    producer.expectsResponses = request.acks !== 0;
-    producer.mayQueue ||= idempotentCountOf(request) > 1;
+    const { habits } = producer;
+    habits.note(request, producer.requestedMs);
     if (request.acks === 0) return produce.handle(request, context);
     if (producer.mustLeave) {
       producer.mustLeave = false;
       return this.#fail(request, context, produce);
     }
-    const handled = this.#failAfterCrash(request, context, produce);
-    if (this.#holds.size === 0 || context.broker.fitness.reason === 'stopping') return handled;
-    const released = delayed<void>((respond) => this.#heldResponses.push(respond(() => {})));
+    const handled = habits.gainsFromRepeating
+      ? this.#failAfterCrash(request, context, produce)
+      : produce.handle(request, context);
+    // A transaction is dismissed at its end, so holding it would only delay that.
+    if (!this.#isHeld(habits) || habits.transactionalProducer !== null) return handled;
+    if (context.broker.fitness.reason === 'stopping') return handled;
+    const released = delayed<void>((respond) =>
+      this.#heldResponses.set(
+        respond(() => {}),
+        habits,
+      ),
+    );
     return withResponse(handled, (response) => released.then(() => response));
   }
 
-  holdElsewhere(isOn: boolean): void {
-    const send = holdNotice.prepare(this.#peers, isOn ? HOLD_MS_MAX : 0);
+  holdElsewhere(held: HeldProducers): void {
+    const send = holdNotice.prepare(this.#peers, held);
     for (const { identity } of this.#peers.peers()) send(identity.nodeId);
   }
 
-  keepsListed(nodeId: number, { broker, connection, header }: RequestContext): boolean {
+  async dismissElsewhere(transactionalId: string): Promise<void> {
+    for (const { identity } of [...this.#peers.peers()]) {
+      if (!this.#isStopping(identity.nodeId)) continue;
+      await delayed<void>((respond) => {
+        const done = respond(() => {});
+        dismissCall.send(
+          this.#peers,
+          identity.nodeId,
+          transactionalId,
+          DISMISS_TIMEOUT_MS,
+          (_error, _response) => done(),
+        );
+      });
+    }
+  }
+
+  isTransactingElsewhere({ transactionalId }: OldProducer): Promise<boolean> {
+    return this.#isWritingElsewhere({ transactionalId });
+  }
+
+  fence(producer: OldProducer): Promise<void> {
+    return fence(producer, this.#services());
+  }
+
+  keepsListed(nodeId: number, { connection, header }: RequestContext): boolean {
     if (header.apiVersion > METADATA_VERSION_MAX || !mayBeKafkaJs(connection)) return false;
-    return broker.fitness.reasonOf(nodeId) === 'stopping' && this.#peers.peer(nodeId)?.isHeard === true;
+    // A transactional producer asks any listed broker for its coordinator, and pauses whenever that one refuses to connect.
+    return this.#isStopping(nodeId) && connection.oldProducer?.transactionalId == null;
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const nodeId of this.#holds.keys()) this.#hold(nodeId, 0);
+    for (const nodeId of this.#holds.keys()) this.#hold(nodeId, 'none');
     for (const tunnel of this.#tunnels) tunnel.close();
+  }
+
+  #isStopping(nodeId: number): boolean {
+    return (
+      this.#services().fitness.reasonOf(nodeId) === 'stopping' && this.#peers.peer(nodeId)?.isHeard === true
+    );
+  }
+
+  *#producers(): Generator<OldProducer> {
+    for (const { info } of this.#services().counters.connections) {
+      const { oldProducer } = info as ConnectionInfo;
+      if (oldProducer !== undefined) yield oldProducer;
+    }
+  }
+
+  #dismiss(transactionalId: string, done: () => void): void {
+    inOrder<OldProducer, void>(
+      [...this.#producers()].filter((producer) => producer.transactionalId === transactionalId),
+      ({ dismiss }, next) => (dismiss === null ? next() : dismiss(next)),
+      done,
+    );
   }
 
   #newProducer(connection: ConnectionInfo): OldProducer {
@@ -140,11 +212,12 @@ export class ClusterOldProducers implements OldProducers {
     return {
       forwarder,
       clientId: null,
+      transactionalId: null,
       requestedMs: 0,
       throttledUntilMs: 0,
-      expectsResponses: true,
-      mayQueue: false,
+      habits: new ProducerHabits(),
       mustLeave: false,
+      dismiss: null,
     };
   }
 
@@ -165,17 +238,20 @@ export class ClusterOldProducers implements OldProducers {
 
   /**
    * If the client's `send()` also went to other brokers, its retry will skip them, so the records are stored before the error
-   * is sent. Otherwise the retry is complete, and storing them would duplicate them.
+   * is sent. Otherwise the retry is complete, and storing them would duplicate them. A transaction could commit either a loss
+   * or a duplicate after a retry, so it gets an error that reaches the application.
    */
   #fail(request: ProduceRequest, context: RequestContext, produce: ProduceHandler): Handled<Response> {
-    const errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    const isTransaction = context.connection.oldProducer!.habits.transactionalProducer !== null;
+    const errorCode = isTransaction ? ErrorCode.INVALID_TXN_STATE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const error = produce.errorResponse(request, errorCode, context);
     const fail = (isWritingElsewhere: boolean): Handled<Response> => {
       if (isWritingElsewhere) return withResponse(produce.handle(request, context), () => error);
       context.broker.rejectedBatches.rejectedAll(request, errorCode);
       return { response: error };
     };
-    return handledLater(this.#isWritingElsewhere(context.header.clientId).then(fail));
+    if (isTransaction) return fail(false);
+    return handledLater(this.#isWritingElsewhere({ clientId: context.header.clientId }).then(fail));
   }
 
   /**
@@ -187,7 +263,7 @@ export class ClusterOldProducers implements OldProducers {
     context: RequestContext,
     produce: ProduceHandler,
   ): Handled<Response> {
-    const nodeIds = hasLeaderEpochZero(request) ? this.#possibleSiblings(request, context) : [];
+    const nodeIds = this.#possibleSiblings(request, context);
     if (nodeIds.length === 0) return produce.handle(request, context);
     const crashes = Promise.all(nodeIds.map((nodeId) => this.#rollCall.hasCrashed(nodeId)));
     return withResponse(produce.handle(request, context), async (response) =>
@@ -214,8 +290,8 @@ export class ClusterOldProducers implements OldProducers {
   }
 
   /** True unless every other broker denies it. */
-  async #isWritingElsewhere(clientId: string | null): Promise<boolean> {
-    const send = isWritingCall.prepare(this.#peers, clientId, CALL_TIMEOUT_MS);
+  async #isWritingElsewhere(writer: Writer): Promise<boolean> {
+    const send = isWritingCall.prepare(this.#peers, writer, CALL_TIMEOUT_MS);
     const calls = [...this.#peers.peers()]
       .filter(({ isHeard }) => isHeard)
       .map(({ identity }) =>
@@ -227,45 +303,37 @@ export class ClusterOldProducers implements OldProducers {
     return (await Promise.all(calls)).some((isWriting) => isWriting !== false);
   }
 
-  #isWriting(clientId: string | null): boolean {
-    const { counters, host } = this.#services();
-    const sinceMs = host.monotonic.nowMs() - WRITING_MS;
-    for (const { info } of counters.connections) {
-      const producer = (info as ConnectionInfo).oldProducer;
-      if (producer?.clientId !== clientId) continue;
+  #isWriting(writer: Writer): boolean {
+    const sinceMs = this.#services().host.monotonic.nowMs() - WRITING_MS;
+    for (const producer of this.#producers()) {
+      const isIt =
+        'clientId' in writer
+          ? producer.clientId === writer.clientId
+          : producer.transactionalId === writer.transactionalId;
+      if (!isIt) continue;
       if (Math.max(producer.requestedMs, producer.throttledUntilMs) > sinceMs) return true;
     }
     return false;
   }
 
-  #hold(nodeId: number, holdMs: number): void {
-    this.#holds.get(nodeId)?.cancel();
-    this.#holds.delete(nodeId);
-    if (holdMs > 0 && !this.#isClosed) {
-      const release = (): void => this.#hold(nodeId, 0);
-      this.#holds.set(nodeId, this.#services().host.monotonic.after(Math.min(holdMs, HOLD_MS_MAX), release));
-    } else if (this.#holds.size === 0) for (const release of this.#heldResponses.splice(0)) release();
+  #isHeld(habits: ProducerHabits): boolean {
+    for (const { held } of this.#holds.values()) if (held === 'all' || habits.mayWait) return true;
+    return false;
   }
-}
 
-/**
- * KafkaJS gives an epoch even without idempotence, where other clients give -1. Those must get Kafka's errors: forwarding
- * and dismissal can store a batch twice, which only idempotence prevents.
- */
-function hasProducerEpoch({ topicData }: ProduceRequest): boolean {
-  const records = topicData[0]?.partitionData[0]?.records;
-  return records != null && records.length >= HEADER_SIZE_BYTES && producerEpochOf(records, 0) >= 0;
-}
-
-/** As KafkaJS writes it. Java's producer gives -1. Only for a request that `hasProducerEpoch`. */
-const hasLeaderEpochZero = ({ topicData }: ProduceRequest): boolean =>
-  leaderEpochOf(topicData[0]!.partitionData[0]!.records!, 0) === 0;
-
-function idempotentCountOf({ acks, topicData }: ProduceRequest): number {
-  let count = 0;
-  for (const topic of topicData)
-    for (const data of topic.partitionData) count += sequencedBatch(acks, topic, data)?.recordCount ?? 0;
-  return count;
+  #hold(nodeId: number, held: HeldProducers): void {
+    this.#holds.get(nodeId)?.timer.cancel();
+    this.#holds.delete(nodeId);
+    if (held !== 'none' && !this.#isClosed) {
+      const timer = this.#services().host.monotonic.after(HOLD_MS_MAX, () => this.#hold(nodeId, 'none'));
+      this.#holds.set(nodeId, { held, timer });
+    }
+    for (const [release, habits] of this.#heldResponses) {
+      if (this.#isHeld(habits)) continue;
+      this.#heldResponses.delete(release);
+      release();
+    }
+  }
 }
 
 /** Replaces the response when it is ready. The connection's next request does not wait for the replacement. */

@@ -490,6 +490,8 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
     if (buffers === null || request.closes === true) this.#closeAfter(slot);
     else if (slot.apiKey === SASL_AUTHENTICATE_KEY && this.info.session.sasl?.hasFailed)
       this.#closeAfter(slot);
+    if (slot.apiKey === PRODUCE_KEY && this.info.oldProducer !== undefined)
+      this.info.oldProducer.habits.respondedMs = this.lastActiveMs;
     slot.readyUs = elapsedUs(slot, this.lastActiveMs);
     this.#queueResponse(slot, buffers ?? []);
   }

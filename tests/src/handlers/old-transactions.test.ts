@@ -13,11 +13,14 @@ import {
   FindCoordinatorResponse,
   InitProducerIdRequest,
   InitProducerIdResponse,
+  MetadataRequest,
+  MetadataResponse,
   OffsetFetchRequest,
   OffsetFetchResponse,
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
 } from '../../../protocol';
+import { SILENCE_MS, TRANSACTION_MS_MAX } from '../../../src/server/dismissal';
 import { decodeReply } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
 import { OldProducer } from '../../support/old-producer';
@@ -55,6 +58,12 @@ async function start(seed = 1) {
   const identity = { transactionalId, producerId, producerEpoch };
   const connection = await OldProducer.connect(cluster, coordinatorId);
   const sequences = [0, 0, 0];
+  async function tryWrite(index: number, via = connection, text = 'a'): Promise<number | string> {
+    const producer = `${producerId}/${producerEpoch}/${sequences[index]}`;
+    const result = await via.write(text, { index, transactionalId, isTransactional: true, producer });
+    if (typeof result === 'number') sequences[index]!++;
+    return result;
+  }
   return {
     cluster,
     connection,
@@ -69,11 +78,9 @@ async function start(seed = 1) {
         v3AndBelowTopics: [{ name: 't', partitions }],
       });
     },
-    async write(index: number): Promise<void> {
-      const producer = `${producerId}/${producerEpoch}/${sequences[index]!++}`;
-      expect(
-        await connection.write('a', { index, transactionalId, isTransactional: true, producer }),
-      ).toEqual(expect.any(Number));
+    tryWrite,
+    async write(index: number, via = connection): Promise<void> {
+      expect(await tryWrite(index, via)).toEqual(expect.any(Number));
     },
     async end(committed: boolean, nodeId = coordinatorId, version = 1): Promise<string> {
       const request = { ...identity, committed };
@@ -115,6 +122,105 @@ test.each([1, 2, 3])(
     expect(outcomes.size).toBe(2);
   },
 );
+
+test('an application may commit after a partition has refused its records, but not after a later loss there', async () => {
+  const { add, cluster, connection, end, tryWrite, write } = await start();
+  await cluster.set('topic', { 'max.message.bytes': '200' });
+  await cluster.pass(200);
+  await add(INDEXES);
+  for (const index of INDEXES)
+    expect(await tryWrite(index, connection, 'x'.repeat(200))).toBe('MESSAGE_TOO_LARGE');
+  expect(await end(true)).toBe('NONE');
+  await add([0]);
+  await write(0);
+  expect(await end(true)).toBe('NONE');
+  await add([0]);
+  expect(await end(true)).toBe('INVALID_TXN_STATE');
+});
+
+describe('a stopping broker', () => {
+  /** The producer has committed one transaction through a broker that is not its coordinator, and that now stops. */
+  async function startStopping() {
+    const started = await start();
+    const { add, cluster, coordinatorId, end, write } = started;
+    const nodeId = otherThan(coordinatorId);
+    const index = nodeId - 1;
+    const leaving = await OldProducer.connect(cluster, nodeId);
+    cluster.world.network.faults.delayMs = 2;
+    await add([index]);
+    await write(index, leaving);
+    expect(await end(true)).toBe('NONE');
+    void cluster.broker(nodeId).stop();
+    return { ...started, nodeId, index, leaving };
+  }
+
+  test.each([0, 200, 700])(
+    'ends a connection only while its producer awaits a commit, with steps of %i ms',
+    async (stepMs) => {
+      const { add, cluster, end, index, leaving, nodeId, write } = await startStopping();
+      const { scheduler } = cluster.world;
+      const startMs = scheduler.nowMs;
+      while (!leaving.client.isClosed) {
+        await add([index]);
+        await cluster.pass(stepMs);
+        expect(leaving.client.isClosed).toBe(false);
+        await write(index, leaving);
+        await cluster.pass(stepMs);
+        expect(leaving.client.isClosed).toBe(false);
+        expect(await end(true)).toBe('NONE');
+      }
+      expect(scheduler.nowMs - startMs).toBeLessThan(2 * stepMs + 500);
+      await cluster.stop(nodeId);
+    },
+  );
+
+  test('fails a transaction that keeps writing with an error that KafkaJS does not retry', async () => {
+    const { add, cluster, end, index, leaving, nodeId, tryWrite } = await startStopping();
+    const { scheduler } = cluster.world;
+    const startMs = scheduler.nowMs;
+    await add([index]);
+    let result: number | string;
+    do {
+      await cluster.pass(100);
+      result = await tryWrite(index, leaving);
+    } while (typeof result === 'number');
+    expect(scheduler.nowMs - startMs).toBeGreaterThan(TRANSACTION_MS_MAX);
+    expect([result, await end(false), leaving.client.isClosed]).toEqual(['INVALID_TXN_STATE', 'NONE', true]);
+    await cluster.stop(nodeId);
+  });
+
+  test('waits for a producer that is busy elsewhere, and then fences it, because a call may be about to write', async () => {
+    const { add, cluster, coordinatorId, end, leaving, nodeId, state, tryWrite } = await startStopping();
+    const { scheduler } = cluster.world;
+    const startMs = scheduler.nowMs;
+    await add([coordinatorId - 1]);
+    while (!leaving.client.isClosed) {
+      await tryWrite(coordinatorId - 1);
+      await cluster.pass(300);
+    }
+    expect(scheduler.nowMs - startMs).toBeGreaterThan(TRANSACTION_MS_MAX);
+    await cluster.stop(nodeId);
+    expect(await end(true)).toBe('INVALID_PRODUCER_EPOCH');
+    expect(['CompleteAbort', 'Empty']).toContain(await state());
+  });
+
+  test('leaves a silent transaction open, and is no longer listed for its producer', async () => {
+    const { add, cluster, connection, end, index, leaving, nodeId, write } = await startStopping();
+    await add([index]);
+    await write(index);
+    await cluster.pass(SILENCE_MS / 2);
+    const { client } = connection;
+    client.send(MetadataRequest, 6, { topics: [] });
+    await cluster.eventually(() => client.frames.length === client.sent);
+    const { brokers } = decodeReply(MetadataResponse, 6, client.frames.at(-1)!);
+    expect([brokers.some((broker) => broker.nodeId === nodeId), leaving.client.isClosed]).toEqual([
+      false,
+      false,
+    ]);
+    await cluster.stop(nodeId);
+    expect(await end(true)).toBe('NONE');
+  });
+});
 
 test('a repeated commit succeeds, also while its markers are being written', async () => {
   const { add, cluster, coordinatorId, end, write } = await start();

@@ -25,28 +25,36 @@ test.each([1, 2, 3, 4, 5, 6])(
   'a request that arrives while another broker of the topic dies is stored and fails, and the next one succeeds, seed %i',
   async (seed) => {
     const { cluster, producer } = await start(undefined, seed);
-    for (let count = 0; count < seed; count++) producer.send('a');
+    for (let count = 0; count < seed; count++) producer.send('a b');
     await killAfter(cluster, seed);
     expect((await producer.results()).at(-1)).toBe(NOT_LEADER);
-    expect(await producer.write('b')).toBe(seed);
+    expect(await producer.write('c')).toBe(2 * seed);
   },
 );
 
 test('the retry of an idempotent producer is not stored again', async () => {
   const { cluster, producer } = await start();
-  producer.send('a', { producer: '7/0/0' });
+  producer.send('a b', { producer: '7/0/0' });
   await killAfter(cluster, 1);
   expect(await producer.results()).toEqual([NOT_LEADER]);
-  expect([await producer.write('a', { producer: '7/0/0' }), await cluster.read()]).toEqual([0, 'a']);
+  expect([await producer.write('a b', { producer: '7/0/0' }), await cluster.read()]).toEqual([0, 'a b']);
 });
 
 test.each([
   ['of another idempotent client', undefined, { producer: '7/0/0', leaderEpoch: -1 }],
+  ['of a transactional producer', undefined, { producer: '7/0/0', transactionalId: 'app' }],
   ['for a topic with one partition', [[1, 2, 4]], {}],
   ['for a topic without a replica on that broker', [[1], [2]], {}],
 ])('a crash does not fail a request %s', async (_name, assignments, writing) => {
   const { cluster, producer } = await start(assignments);
-  producer.send('a', writing);
+  producer.send('a b', writing);
+  await killAfter(cluster, 1);
+  expect(await producer.results()).toEqual([0]);
+});
+
+test('a crash does not fail a producer of single records, whose calls have no other requests', async () => {
+  const { cluster, producer } = await start();
+  producer.send('a');
   await killAfter(cluster, 1);
   expect(await producer.results()).toEqual([0]);
 });
@@ -55,7 +63,7 @@ test('a broker that is only silent delays a response briefly, and does not fail 
   const { cluster, producer } = await start();
   cluster.cut(4, [1, 2, 3]);
   const startMs = cluster.world.scheduler.nowMs;
-  expect(await producer.write('a')).toBe(0);
+  expect(await producer.write('a b')).toBe(0);
   expect(cluster.world.scheduler.nowMs - startMs).toBeLessThan(ROLL_CALL_MS_MAX + 50);
 });
 
@@ -70,7 +78,7 @@ test('a graceful stop of another broker fails no request', async () => {
       isStopped = true;
     });
   await cluster.eventually(() => {
-    producer.send('a');
+    producer.send('a b');
     return isStopped;
   });
   await stopped;

@@ -5,7 +5,7 @@ import {
   MetadataResponse,
   ProduceResponse,
 } from '../../../protocol';
-import { DISMISSAL_MS_MAX } from '../../../src/server/dismissal';
+import { BLOCKED_MS, DISMISSAL_MS_MAX, SILENCE_MS } from '../../../src/server/dismissal';
 import { decodeReply } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
 import { OldProducer } from '../../support/old-producer';
@@ -76,6 +76,78 @@ test('another old client without idempotence gets no error for stored records, w
     return (await first.write(text, { producer })) !== NOT_LEADER;
   });
   expect(await cluster.read()).toBe(texts.slice(0, -1).join(' '));
+});
+
+describe.each([
+  ['compresses', () => ({ compression: 'gzip' as const })],
+  ['queues idempotent calls', (count: number) => ({ producer: `7/0/${2 * count}` })],
+])('a client that %s', (_name, writingOf) => {
+  /** Two calls, of which the second follows the first at once. */
+  async function startWriting() {
+    const started = await start();
+    let count = 0;
+    async function write(): Promise<number | string> {
+      const result = await started.first.write('a b', writingOf(count));
+      if (result !== NOT_LEADER) count++;
+      return result;
+    }
+    await write();
+    await write();
+    return { ...started, write };
+  }
+
+  test.each([20, 400, BLOCKED_MS - 100])(
+    'gets an error before its connection ends, if a call waits for %i ms before it writes',
+    async (waitMs) => {
+      const { cluster, first, write } = await startWriting();
+      void cluster.broker(1).stop();
+      do {
+        await cluster.pass(waitMs);
+        expect(first.client.isClosed).toBe(false);
+      } while ((await write()) !== NOT_LEADER);
+      // This call has begun before the refresh of the metadata.
+      await cluster.pass(waitMs);
+      expect(await write()).toEqual(expect.any(Number));
+      await cluster.eventually(() => first.client.isClosed, BLOCKED_MS + 100);
+      await cluster.stop(1);
+    },
+  );
+
+  test('does not delay the stop if it has long been idle', async () => {
+    const { cluster, first } = await startWriting();
+    await cluster.pass(SILENCE_MS);
+    void cluster.broker(1).stop();
+    await cluster.eventually(() => first.client.isClosed, 300);
+    await cluster.stop(1);
+  });
+
+  test.each([0, 400])(
+    'gets no error if it awaits its calls to two brokers, which wait for %i ms before they write',
+    async (waitMs) => {
+      const { cluster, first, second, write } = await startWriting();
+      let count = 0;
+      const writeElsewhere = () => second.write('a b', { ...writingOf(count++), index: 1 });
+      await writeElsewhere();
+      await writeElsewhere();
+      await stopDuring(cluster, async () => {
+        await cluster.pass(waitMs);
+        expect(first.client.isClosed).toBe(false);
+        second.send('a b', { ...writingOf(count++), index: 1 });
+        expect([await write(), ...(await second.results())]).not.toContain(NOT_LEADER);
+        return !first.client.isClosed;
+      });
+    },
+  );
+});
+
+test('an idempotent client that pauses between its calls gets no error, whose retry could duplicate records', async () => {
+  const { cluster, first } = await start();
+  let count = 0;
+  await stopDuring(cluster, async () => {
+    expect(await first.write('a b', { producer: `7/0/${2 * count}` })).toBe(2 * count++);
+    await cluster.pass(60);
+    return !first.client.isClosed;
+  });
 });
 
 test('a client that ignores the error does not prevent the stop', async () => {
