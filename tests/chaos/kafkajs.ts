@@ -5,9 +5,10 @@
  *                            [--program PATH] [--from PATH] [--kafka]
  *
  * Each event happens `--rounds` times, to each broker in turn. `--producers` selects the kinds whose names match.
- * The run fails if planned work loses a record that `send()` has reported as written, or if a move between running brokers
- * duplicates one of an idempotent producer. These options only measure: `--program` runs another build's `pyralog.js`, `--from` upgrades from one
- * in the first restarts, and `--kafka` runs Apache Kafka, which has no rebalance.
+ * The run fails if planned work loses a record that `send()` has reported as written or duplicates one of a transaction, or if a
+ * move between running brokers duplicates one of an idempotent producer. After a kill, the producers must only write again.
+ * These options only measure: `--program` runs another build's `pyralog.js`, `--from` upgrades from one in the first restarts,
+ * and `--kafka` runs Apache Kafka, which has no rebalance.
  */
 import assert from 'node:assert/strict';
 import { latestTimestamp, listOffsets } from '../../src/client/admin/offsets';
@@ -23,7 +24,7 @@ import {
   rebalance,
   restoreLeaders,
 } from './kafkajs/events';
-import { Application, KINDS, type Send } from './kafkajs/producers';
+import { Application, KINDS, type Kind, type Send } from './kafkajs/producers';
 import { NODE_IDS, type Subject, startApacheKafka, startPyralog } from './kafkajs/subjects';
 
 const options = readOptions({
@@ -153,11 +154,18 @@ async function run(subject: Subject): Promise<void> {
   await cluster.close();
   report(applications, counts, [...steps]);
   if (options.program !== undefined || options.from !== undefined || options.kafka) return;
-  const sends = applications.flatMap((application) => application.sends);
-  assert.equal(tally(sends, counts, PLANNED).lost, 0, 'planned work has lost records');
+  const sendsOf = (...guarantees: Kind['guarantee'][]): Send[] =>
+    applications.filter(({ kind }) => guarantees.includes(kind.guarantee)).flatMap(({ sends }) => sends);
+  const { lost } = tally(sendsOf('plain', 'idempotent', 'transactional'), counts, PLANNED);
+  assert.equal(lost, 0, 'planned work has lost records');
+  const { duplicated } = tally(sendsOf('transactional'), counts, PLANNED);
+  assert.equal(duplicated, 0, 'planned work has duplicated records of a transaction');
   // Without idempotence, an election on a busy machine can duplicate the records of any client.
-  const exact = applications.filter(({ kind }) => kind.guarantee !== 'plain').flatMap((one) => one.sends);
-  assert.equal(tally(exact, counts, MOVES).duplicated, 0, 'a move has duplicated idempotent records');
+  assert.equal(
+    tally(sendsOf('idempotent'), counts, MOVES).duplicated,
+    0,
+    'a move has duplicated idempotent records',
+  );
 }
 
 async function main(): Promise<void> {

@@ -1,6 +1,6 @@
 /** KafkaJS producers on their defaults, in the ways in which applications call `send()`. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Kafka, logLevel, Partitioners, type Producer } from 'kafkajs';
+import { CompressionTypes, Kafka, logLevel, Partitioners, type Producer } from 'kafkajs';
 
 export const WIDE_TOPIC = 'wide';
 /** It has one partition. */
@@ -15,6 +15,9 @@ interface Pace {
   /** False: the next call is made on time, whether or not the last one has finished. */
   readonly isAwaited: boolean;
   readonly topic?: string;
+  readonly isCompressed?: boolean;
+  /** A transaction divides its records between this many calls, one after the other. */
+  readonly sendCount?: number;
 }
 
 export interface Kind {
@@ -27,10 +30,11 @@ export interface Kind {
 /** No multiple of the partitions, so that a retry without keys chooses other partitions. */
 const BATCH = 13;
 const batches = { name: 'batches', recordCount: BATCH, loopCount: 1, pauseMs: 100, isAwaited: true };
+const timed = { name: 'timed batches', recordCount: BATCH, loopCount: 1, pauseMs: 60, isAwaited: false };
 const PACES: readonly Pace[] = [
   batches,
   { name: 'overlapping batches', recordCount: BATCH, loopCount: 3, pauseMs: 150, isAwaited: true },
-  { name: 'timed batches', recordCount: BATCH, loopCount: 1, pauseMs: 60, isAwaited: false },
+  timed,
   { name: 'overlapping records', recordCount: 1, loopCount: 4, pauseMs: 100, isAwaited: true },
   { name: 'timed records', recordCount: 1, loopCount: 1, pauseMs: 30, isAwaited: false },
 ];
@@ -52,7 +56,12 @@ export const KINDS: readonly Kind[] = [
     [true, false].flatMap((hasKeys) => [kindOf(pace, hasKeys, 'plain'), kindOf(pace, hasKeys, 'idempotent')]),
   ),
   ...UNPAUSED.map((pace) => kindOf(pace, true, 'plain')),
+  kindOf({ ...batches, name: 'gzip batches', isCompressed: true }, true, 'idempotent'),
+  kindOf({ ...timed, name: 'gzip timed batches', isCompressed: true }, false, 'plain'),
+  kindOf({ ...batches, name: 'gzip unpaused batches', isCompressed: true, pauseMs: 0 }, true, 'plain'),
   kindOf(batches, true, 'transactional'),
+  kindOf({ ...batches, name: 'unpaused batches', pauseMs: 0 }, false, 'transactional'),
+  kindOf({ ...batches, name: 'gzip, three calls', isCompressed: true, sendCount: 3 }, true, 'transactional'),
 ];
 
 export interface Send {
@@ -161,7 +170,12 @@ export class Application {
     const { guarantee, hasKeys, pace } = this.kind;
     const messages = values.map((value) => ({ key: hasKeys ? value : null, value }));
     const transaction = guarantee === 'transactional' ? await producer.transaction() : null;
-    await (transaction ?? producer).send({ topic: pace.topic ?? WIDE_TOPIC, messages });
+    const { isCompressed, sendCount = 1, topic = WIDE_TOPIC } = pace;
+    const compression = isCompressed ? CompressionTypes.GZIP : CompressionTypes.None;
+    for (let call = 0; call < sendCount; call++) {
+      const own = messages.filter((_, at) => at % sendCount === call);
+      await (transaction ?? producer).send({ topic, compression, messages: own });
+    }
     await transaction?.commit();
   }
 }

@@ -1,11 +1,14 @@
-/** An operator restarts brokers and moves partitions while KafkaJS producers write. No acknowledged record may be missing. */
+/**
+ * An operator restarts brokers and moves partitions while KafkaJS producers write. No acknowledged record may be missing, and
+ * no transaction may commit a record twice.
+ */
 import { alterReassignments, electLeaders } from '../../../src/client/admin/replicas';
 import { check } from '../violation';
 import { Administrator } from './administrator';
 import { awaitAgreement } from './agreement';
 import { drawBrokers, insistOn, type Nodes } from './episode-steps';
 import { KafkaJsConsumer } from './kafkajs-consumer';
-import { KafkaJsProducer } from './kafkajs-producer';
+import { type KafkaJsHabits, KafkaJsProducer } from './kafkajs-producer';
 import type { Episode } from './plan';
 import type { Scene } from './scene';
 import { CALM_MS_MAX, within } from './within';
@@ -50,6 +53,20 @@ async function work(scene: Scene, nodes: Nodes): Promise<void> {
   await awaitReplicas(scene, nodes);
 }
 
+function drawHabits(random: Scene['world']['random']): KafkaJsHabits {
+  const isTransactional = random.chance(0.3);
+  return {
+    hasKeys: random.chance(0.5),
+    isIdempotent: isTransactional || random.chance(0.5),
+    isTransactional,
+    compressionMs: random.pick([0, 0, 2, 20]),
+    recordCount: random.pick([1, 3, 7]),
+    callCount: isTransactional ? 1 : random.pick([1, 1, 3]),
+    restMs: random.pick([10, 40, 160]),
+    isAwaited: isTransactional || random.chance(0.7),
+  };
+}
+
 export const workBesideKafkaJs: Episode = async (scene, nodes) => {
   const { random } = scene.world;
   if (nodes.filter(({ isBroker }) => isBroker).length < REPLICAS) return;
@@ -60,15 +77,7 @@ export const workBesideKafkaJs: Episode = async (scene, nodes) => {
   await awaitReplicas(scene, nodes);
 
   const producers = [1, 2, 3].map(
-    (number) =>
-      new KafkaJsProducer(scene, `kafkajs-${number}`, NAME, {
-        hasKeys: random.chance(0.5),
-        isIdempotent: random.chance(0.5),
-        recordCount: random.pick([1, 3, 7]),
-        callCount: random.pick([1, 1, 3]),
-        restMs: random.pick([10, 40]),
-        isAwaited: random.chance(0.7),
-      }),
+    (number) => new KafkaJsProducer(scene, `kafkajs-${number}`, NAME, drawHabits(random)),
   );
   let isOver = false;
   const playing = Promise.all(producers.map((producer) => producer.play(() => isOver)));
@@ -80,11 +89,15 @@ export const workBesideKafkaJs: Episode = async (scene, nodes) => {
 
   const reading = new KafkaJsConsumer(scene, 'kafkajs-consumer').readAll(NAME, PARTITIONS);
   await within(scene, reading, () => `${NAME} is read`);
-  const stored = new Set(await reading);
+  const names = await reading;
+  const stored = new Set(names);
   for (const { acknowledged, habits, name } of producers) {
     check(acknowledged.length > 0, () => `progress: no call of ${name} has succeeded`);
     const lost = acknowledged.filter((record) => !stored.has(record));
     check(lost.length === 0, () => `acknowledged: KafkaJS has lost ${lost}, with ${JSON.stringify(habits)}`);
+    if (!habits.isTransactional) continue;
+    const own = names.filter((record) => record.startsWith(`${name}.`));
+    check(new Set(own).size === own.length, () => `transactions: ${name} has committed a record twice`);
   }
   await within(scene, operator.delete(NAME), () => `${NAME} is deleted`);
 };
