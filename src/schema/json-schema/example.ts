@@ -1,4 +1,4 @@
-/** A value with every property. It follows types, constants, examples and lower bounds, but not patterns or conditions. */
+/** A value with every property. It follows types, constants, examples, patterns and lower bounds, but not conditions. */
 import { type Budget, checkDepth } from '../budget';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json';
 import type { SchemaNode } from './node';
@@ -70,8 +70,13 @@ function ownValue(
       budget.spend(count);
       return [...tuple, ...Array.from({ length: count }, () => item!)];
     }
-    case 'string':
-      return FORMATS.get(string?.format) ?? 'x'.repeat(repeats(string?.minLength));
+    case 'string': {
+      const lengthMin = repeats(string?.minLength);
+      const plain = FORMATS.get(string?.format) ?? 'x'.repeat(lengthMin);
+      const pattern = string?.pattern;
+      if (pattern === undefined || pattern.problem !== null || pattern.test(plain, budget)) return plain;
+      return pattern.example(lengthMin, budget) ?? plain;
+    }
     case 'number':
     case 'integer': {
       const below = number?.exclusiveMinimum ?? (number?.isMinimumExclusive ? number.minimum : undefined);

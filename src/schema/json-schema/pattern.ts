@@ -5,6 +5,7 @@
  */
 import { findWithin, PatternTooExpensiveError, StepBudget } from '../../text/regex/backtracking';
 import { type CharSet, CODE_POINT_MAX, ofRanges } from '../../text/regex/char-set';
+import { exampleText } from '../../text/regex/example';
 import { propertyClass } from '../../text/regex/java-classes';
 import {
   type ParsedPattern,
@@ -74,6 +75,19 @@ export class Pattern {
       this.#automaton = stateCount <= STATES_MAX ? new Automaton(parsed.root) : null;
     }
     return this.#automaton?.test(text, budget) ?? this.#backtrack(parsed, text, budget);
+  }
+
+  /** A text of at least this length that matches; null if none was found. @throws LimitError */
+  example(lengthMin: number, budget: Budget): string | null {
+    const parsed = this.#parsed;
+    for (let extra = 0; typeof parsed !== 'string' && extra <= lengthMin; extra++) {
+      const text = exampleText(parsed.root, extra, (steps) => budget.spend(steps));
+      const found = [text.padEnd(lengthMin, 'x'), text.padStart(lengthMin, 'x')].find((one) =>
+        this.test(one, budget),
+      );
+      if (found !== undefined) return found;
+    }
+    return null;
   }
 
   #backtrack(parsed: ParsedPattern, text: string, budget: Budget): boolean {

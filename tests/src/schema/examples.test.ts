@@ -36,6 +36,32 @@ test.each<[SchemaType, string, string]>([
   expect(await exampleOf(type, schema)).toBe(expected);
 });
 
+test.each<[string, number, string]>([
+  ['^[A-Z]{3}-\\d{4}$', 0, 'XXX-0000'],
+  ['^(EUR|USD)$', 0, 'EUR'],
+  ['^[a-f0-9]+$', 6, '000000'],
+  ['^\\+?[1-9]\\d{1,14}$', 0, '10'],
+  ['^\\p{Lu}\\p{Ll}*$', 3, 'Xxx'],
+  ['^[^@\\s]+@[^@\\s]+\\.[a-z]{2,}$', 0, 'x@x.xx'],
+  ['^(a|b)-\\1$', 0, 'a-a'],
+  ['^order-', 8, 'order-xx'],
+])(
+  'the example for the pattern %s with at least %i characters is %s',
+  async (pattern, minLength, expected) => {
+    expect(await exampleOf('JSON', JSON.stringify({ type: 'string', pattern, minLength }))).toBe(
+      `"${expected}"`,
+    );
+  },
+);
+
+test('the example for a pattern that needs a huge text is refused', async () => {
+  await expect(exampleOf('JSON', '{"type":"string","pattern":"((a{999}){999}){999}"}')).rejects.toMatchObject(
+    {
+      name: 'LimitError',
+    },
+  );
+});
+
 test('generated Avro schemas accept their examples', async () => {
   const outcomes: string[] = [];
   for (let seed = 0; seed < 200; seed++) {
