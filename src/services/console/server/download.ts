@@ -1,5 +1,6 @@
 /** Downloads of records: as they are stored, or decoded as JSON Lines or CSV. */
 import { isUtf8 } from 'node:buffer';
+import type { Point } from '../../../client/admin/points';
 import { recordJson } from '../../../client/consume/record-lines';
 import { isJsonText } from '../../../text/json-check';
 import type { DownloadFormat } from './api';
@@ -8,7 +9,7 @@ import type { Context } from './context';
 import { CsvTable } from './csv';
 import { Decoder } from './decoder';
 import { ConsoleError, invalid } from './errors';
-import { filterOf, narrowed } from './filter';
+import { type Filter, filterOf, narrowed } from './filter';
 import type { Input } from './input';
 import { type Decoded, formatOf } from './payloads';
 import { parseQuery } from './query';
@@ -53,9 +54,17 @@ function decodedLine(record: StoredRecord, key: Decoded | null, value: Decoded |
   });
 }
 
+/** A time selects records by their own timestamps, as in a search. A late record of the period can be at any later offset. */
+function within(from: Point, to: Point, filter: Filter): Filter {
+  const isWithin = ({ timestamp }: StoredRecord): boolean =>
+    (from.kind !== 'time' || timestamp >= from.timestampMs) &&
+    (to.kind !== 'time' || timestamp < to.timestampMs);
+  return { ...filter, mayMatch: (record) => isWithin(record) && (filter.mayMatch?.(record) ?? true) };
+}
+
 async function* matches(
   ranges: Awaited<ReturnType<typeof narrowed>>,
-  filter: ReturnType<typeof filterOf>,
+  filter: Filter,
   context: Context,
 ): AsyncGenerator<StoredRecord> {
   const options = {
@@ -78,13 +87,14 @@ export async function* download(input: Input, context: Context): AsyncGenerator<
   const format = input.choice('format', FORMATS);
   const terms = parseQuery(input.has('query') ? input.text('query') : '');
   const decoder = new Decoder(context, input);
-  const newFilter = () => filterOf(terms, decoder, [input.name('topic')], context);
+  const [from, to] = [input.point('from', context.nowMs, 'start'), input.point('to', context.nowMs, 'end')];
+  const newFilter = () => within(from, to, filterOf(terms, decoder, [input.name('topic')], context));
   const filter = newFilter();
   const problems: string[] = [];
   const logs = await selectedLogs(input, context, problems);
   if (problems.length > 0) throw new ConsoleError('unavailable', problems[0]!);
-  const starts = await offsetsOf(context, logs, input.point('from', context.nowMs, 'start'));
-  const ends = await offsetsOf(context, logs, input.point('to', context.nowMs, 'end'));
+  const starts = await offsetsOf(context, logs, from);
+  const ends = await offsetsOf(context, logs, to.kind === 'time' ? { kind: 'end', minus: 0 } : to);
   const selected = logs.map((log, at) => ({ ...log, startOffset: starts[at]!, endOffset: ends[at]! }));
   const { memory } = context;
   const sizeBytesMax = Math.min(TEXT_SIZE_BYTES_MAX, Math.floor(memory.bytesMax / (TEXT_FACTOR + 2)));

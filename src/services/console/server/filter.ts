@@ -6,7 +6,7 @@ import type { Context } from './context';
 import { type Decoder, hasSchemas } from './decoder';
 import { boundOf, Matcher } from './matcher';
 import type { Decoded } from './payloads';
-import type { Term } from './query';
+import { isPosition, type Term } from './query';
 import { offsetsOf, type Range } from './ranges';
 import type { ScanOptions } from './scan';
 import type { StoredRecord } from './stored-record';
@@ -37,6 +37,8 @@ export function filterOf(
   if (terms.length === 0) return { matches: () => true };
   const isDecoding = hasSchemas(context);
   const matcher = new Matcher(terms, context.nowMs, isDecoding);
+  if (terms.every(({ field }) => isPosition(field)))
+    return { mayMatch: (record) => matcher.matches(record), matches: () => true };
   const hasPaths = terms.some(({ path }) => path.length > 0);
   let undecoded = '';
   const decodeAndMatch = async (record: StoredRecord): Promise<boolean> => {
@@ -83,7 +85,7 @@ export async function narrowed(
   let ranges = logs.map((log) => ({ ...log }));
   for (const term of terms) {
     const { field, isNegated, operator } = term;
-    if (field !== 'partition' && field !== 'offset' && field !== 'time') continue;
+    if (!isPosition(field)) continue;
     const bound = boundOf(term, context.nowMs);
     if (field === 'partition')
       ranges = ranges.filter(({ partition }) => holds(operator, partition - bound) !== isNegated);

@@ -6,6 +6,7 @@ import { keyMatcher } from '../../../client/cdc/table-lookup';
 import type { Part } from '../../../client/cdc/table-records';
 import { RangeStore, SharedKeyError } from '../../../client/cdc/table-stores';
 import { commandLine, optionWith } from '../../../text/command-line';
+import { parseTime } from '../../../text/time';
 import { selectedLogs } from './browse';
 import type { RowPage, RowsLine } from './cdc-api';
 import { shortJson, shortText } from './changes';
@@ -143,11 +144,18 @@ function registryOptions(context: Context): string[] {
   return ['--registry', `${new URL(url).protocol}//${addressText({ host: hostName, port })}`, ...user];
 }
 
+/** null for now. An offset would not do, because each partition has its own. */
+function timeIn(input: Input, nowMs: number): number | null {
+  const text = input.has('at') ? input.name('at').trim() : 'now';
+  if (/^(?:now|end|latest|last)$/i.test(text)) return null;
+  const time = text.startsWith('@') ? parseTime(text.slice(1), nowMs) : null;
+  if (typeof time === 'number') return time;
+  throw invalid(`at: expected a time, ${time === null ? 'such as @-15m' : `but ${time.problem}`}`);
+}
+
 /** Reads the whole topic for each page, and reports its progress meanwhile. */
 export async function* readRows(input: Input, context: Context): AsyncGenerator<RowsLine> {
-  const point = input.point('at', context.nowMs, 'end');
-  if (point.kind !== 'time' && (point.kind !== 'end' || point.minus > 0))
-    throw invalid('at: expected a time, such as @-15m');
+  const atMs = timeIn(input, context.nowMs);
   const { config, metadata } = context.broker.services;
   const [topic, query] = [input.name('topic'), input.has('key') ? input.text('key') : ''];
   if (query.length > QUERY_LENGTH_MAX) throw invalid(`key: expected at most ${QUERY_LENGTH_MAX} characters`);
@@ -160,7 +168,7 @@ export async function* readRows(input: Input, context: Context): AsyncGenerator<
     metadata.image.topicsByName.get(topic)?.configs.get('cleanup.policy') ??
     config.value('log.cleanup.policy');
   const options = {
-    atMs: point.kind === 'time' ? point.timestampMs : null,
+    atMs,
     isCompacted: policy?.includes('compact') === true,
     isTrimmed: logs.some(({ startOffset }) => startOffset > 0),
     keyChangesSizeBytesMax: KEY_CHANGES_BYTES,

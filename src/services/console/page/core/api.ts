@@ -5,7 +5,7 @@ import { CHANGE_HEADER, isChange } from '../../server/change-routes';
 import type { Failure } from '../../server/common-api';
 import { ApiError, asApiError, asChangeError } from './failure';
 import { dateTime } from './format';
-import { withUtcTimes } from './local-time';
+import { withTimeZones } from './local-time';
 
 export { ApiError, asApiError };
 
@@ -38,7 +38,7 @@ export const changeScope = signal<AbortSignal | null>(null);
 
 const bodyOf = (request: object): string =>
   JSON.stringify(
-    withUtcTimes(request, dateTime(Date.now()).slice(0, 10), (message) => new ApiError('invalid', message)),
+    withTimeZones(request, dateTime(Date.now()).slice(0, 10), (message) => new ApiError('invalid', message)),
   );
 
 function timeoutMsOf(name: string, body: string): number {

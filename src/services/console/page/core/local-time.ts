@@ -1,47 +1,69 @@
-/** The page shows local times, so it reads typed ones as local too. The broker may be in another time zone. */
-import { parseTime } from '../../../../text/time';
+/**
+ * The page shows local times, so it reads typed ones as local too. The broker, and whoever opens a shared URL, may be in
+ * another time zone and on another day, so both get the time with its date and its offset from UTC.
+ */
+import { termsIn } from '../../../../text/search-syntax';
+import { type ParsedTime, parseTime, parseTimestamp } from '../../../../text/time';
 
-const LOCAL_TIME = /^(?:(\d{4}-\d\d-\d\d)(?:[T ]|$))?(\d\d?:\d\d(?::\d\d(?:\.\d+)?)?)?$/;
-const TIME_TERM = /"(?:[^"\\]|\\.)*"|(?<=^|\s)(-?time(?::|[<>]=?))(?:"@?([^"]*)"|@?(\S+))/g;
+const DAY = /^\d{4}-\d\d-\d\d$/;
+const CLOCK = /^\d\d?:\d\d/;
+/** The fields of requests, and the parameters of URLs, that hold a search or a position. */
+const QUERIES: readonly string[] = ['query', 'q'];
+const POSITIONS: readonly string[] = ['position', 'from', 'to', 'at'];
 
-/** A date, or a time of today, as UTC. null for numbers and durations, which the broker reads by its own clock. */
-function utcOf(text: string, today: string, errorOf: (message: string) => Error): string | null {
-  if (/^(?:-.*|\d*(?:\.\d+)?)$/.test(text)) return null;
-  const [found, day = today, clock = '00:00'] = LOCAL_TIME.exec(text) ?? [];
-  const time = parseTime(found ? `${day}T${clock}` : text, Date.now());
+type ErrorOf = (message: string) => Error;
+
+function zonedText(timeMs: number): string {
+  const minutes = -new Date(timeMs).getTimezoneOffset();
+  // Before the time zones of today, offsets had seconds.
+  const east = Number.isInteger(minutes) ? minutes : 0;
+  const wall = new Date(timeMs + east * 60_000).toISOString().replace(/(?:(?::00)?\.000)?Z$/, '');
+  const offset = new Date(Math.abs(east) * 60_000).toISOString().slice(11, 16);
+  return east === 0 ? `${wall}Z` : `${wall}${east < 0 ? '-' : '+'}${offset}`;
+}
+
+/** null if the text means the same everywhere: a number, a duration, or a date with its zone. */
+function zoned(text: string, today: string, errorOf: ErrorOf): string | null {
+  if (/^(?:-.*|\d*(?:\.\d+)?)$/.test(text) || typeof parseTimestamp(text) === 'number') return null;
+  const whole = CLOCK.test(text) ? `${today} ${text}` : DAY.test(text) ? `${text} 00:00` : text;
+  const time: ParsedTime = parseTime(whole, Date.now());
   if (typeof time !== 'number') throw errorOf(`${text}: expected a time, but ${time.problem}`);
-  return new Date(time).toISOString();
+  return zonedText(time);
+}
+
+function zonedQuery(query: string, today: string, errorOf: ErrorOf): string {
+  return [...termsIn(query)].reduceRight((text, { field, isQuoted, operand, operandAt, regex }) => {
+    const typed = (isQuoted ? operand.slice(1, -1) : operand).trim().replace(/^@/, '');
+    const time = field === 'time' && regex === null && zoned(typed, today, errorOf);
+    return time ? `${text.slice(0, operandAt)}${time}${text.slice(operandAt + operand.length)}` : text;
+  }, query);
+}
+
+function zonedPosition(text: string, today: string, errorOf: ErrorOf): string {
+  const word = text.trim();
+  // The @ may be left out where the text cannot be an offset.
+  if (!/^(?:@|-\d+[a-z]|\d+[-:/ ])/i.test(word)) return text;
+  const time = word.replace(/^@/, '');
+  return `@${zoned(time, today, errorOf) ?? time}`;
 }
 
 /**
- * Converts the positions and the query of a request.
+ * Converts the positions and the search of a request, or of the parameters of a URL.
  *
  * @param today  Such as `2026-05-01`.
  * @param errorOf  Makes the error for a time that is ambiguous or impossible.
  */
-export function withUtcTimes(
-  request: object,
-  today: string,
-  errorOf: (message: string) => Error = Error,
-): object {
-  const converted = (name: string, text: string): string => {
-    if (name === 'query')
-      return text.replace(TIME_TERM, (term, field, quoted, plain) => {
-        const time = field && utcOf((quoted ?? plain).trim(), today, errorOf);
-        return time ? `${field}${time}` : term;
-      });
-    if (!['position', 'from', 'to', 'at'].includes(name)) return text;
-    // The @ may be left out where the text cannot be an offset.
-    if (/^-\d+[a-z]/i.test(text)) return `@${text}`;
-    const word = text.trim();
-    const time =
-      (word.startsWith('@') || LOCAL_TIME.test(word)) && utcOf(word.replace(/^@/, ''), today, errorOf);
-    return time ? `@${time}` : text;
-  };
+export function withTimeZones<T extends object>(request: T, today: string, errorOf: ErrorOf = Error): T {
+  const converted = (name: string, text: string): string =>
+    QUERIES.includes(name)
+      ? zonedQuery(text, today, errorOf)
+      : POSITIONS.includes(name)
+        ? zonedPosition(text, today, errorOf)
+        : text;
   return Object.fromEntries(
     Object.entries(request).map(([name, value]) => [
       name,
       typeof value === 'string' ? converted(name, value) : value,
     ]),
-  );
+  ) as T;
 }

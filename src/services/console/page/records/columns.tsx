@@ -183,7 +183,7 @@ function columnsFor(
       ? [
           {
             title: 'Topic',
-            width: width((row) => row.topic, 80, 220),
+            width: width((row) => row.topic, 80, 480),
             isShrinkable: view !== 'fields',
             cell: (row: RecordRow) => row.topic,
           },

@@ -16,6 +16,19 @@ const FORMATS: Readonly<Record<DownloadFormat, string>> = {
   csv: 'CSV, decoded',
 };
 
+/** The command line has no search, so the message says what its command prints. */
+function tooLarge({ topic, partitions = [] }: DownloadRequest): ApiError {
+  const command = commandLine(
+    'consume',
+    [topic],
+    [...partitions.flatMap((one) => ['-p', one]), '-e', '--json'],
+  );
+  return new ApiError(
+    'invalid',
+    `That is more than 512 MiB. Choose a shorter range, or print all records as stored, whatever the search and the range, with: ${command}`,
+  );
+}
+
 export function DownloadDialog({ request }: { request: DownloadRequest }) {
   const controller = useMemo(() => new AbortController(), []);
   const [received, setReceived] = useState('');
@@ -35,11 +48,7 @@ export function DownloadDialog({ request }: { request: DownloadRequest }) {
     try {
       for await (const line of rawLines('download', { ...request, ...range, format }, controller.signal)) {
         length += line.length + 1;
-        if (length > DOWNLOAD_BYTES_MAX)
-          throw new ApiError(
-            'invalid',
-            `That is more than 512 MiB. Use: ${commandLine('consume', [request.topic], ['-e', '--json'])}`,
-          );
+        if (length > DOWNLOAD_BYTES_MAX) throw tooLarge(request);
         if (parts.push(isCsv ? `${JSON.parse(line)}\r\n` : `${line}\n`) % 1000 === 0)
           setReceived(`${counted(count(), 'record')}, ${bytes(length)}`);
       }

@@ -3,6 +3,7 @@ import type { SearchRequest } from '../../server/api';
 import { go, linkHere, parameter } from '../core/router';
 import { decodings } from '../records/decodings';
 import { type Feed, useFeed } from '../records/feed';
+import { useFilterParameter } from '../records/filter-parameter';
 import { RecordList } from '../records/record-list';
 import { Box, Toggle } from '../ui/controls';
 import { Header, Scroller } from '../ui/layout';
@@ -59,7 +60,7 @@ function Results({ request, run }: { request: SearchRequest; run: number }) {
 }
 
 export function Search() {
-  const [query, topics] = [parameter('q'), parameter('topics')];
+  const [query, topics] = [useFilterParameter('q'), parameter('topics')];
   const [run, setRun] = useState(0);
   const request = {
     query,
@@ -72,7 +73,13 @@ export function Search() {
     <>
       <Header title="Search" />
       <div class="toolbar roomy">
-        <Box isMain label="Search records" placeholder={QUERY_EXAMPLE} value={query} onCommit={commit} />
+        <Box
+          isMain
+          label="Search records"
+          placeholder={QUERY_EXAMPLE}
+          value={parameter('q')}
+          onCommit={commit}
+        />
         <Box
           label="Topics, separated by commas"
           placeholder="In all topics"

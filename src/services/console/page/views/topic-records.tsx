@@ -6,6 +6,7 @@ import { useCall } from '../core/use-call';
 import { decodings } from '../records/decodings';
 import { DownloadDialog } from '../records/download';
 import { type Feed, parseAddress, type Source, useFeed } from '../records/feed';
+import { useFilterParameter } from '../records/filter-parameter';
 import { RecordList } from '../records/record-list';
 import { Box, Command, IconButton, Select, Toggle } from '../ui/controls';
 import { openDialog } from '../ui/dialog';
@@ -68,7 +69,11 @@ function EmptyTopic({ topic }: { topic: string }) {
 
 export function TopicRecords({ topic, outline }: { topic: string; outline: TopicOutline | null }) {
   const partitionCount = outline?.partitionCount ?? 0;
-  const [query, position, partition] = [parameter('q'), parameter('at'), parameter('partition')];
+  const [query, position, partition] = [
+    useFilterParameter('q'),
+    useFilterParameter('at'),
+    parameter('partition'),
+  ];
   const order = parameter('order') === 'oldest' ? 'oldest' : 'newest';
   const partitions = partition === '' ? {} : { partitions: [Number(partition)] };
   const selection = { ...partitions, ...decodings(), showHidden: parameter('hidden') !== '' };
@@ -87,7 +92,13 @@ export function TopicRecords({ topic, outline }: { topic: string; outline: Topic
   return (
     <>
       <div class="toolbar">
-        <Box isMain label="Search this topic" placeholder={QUERY_EXAMPLE} value={query} onCommit={commit} />
+        <Box
+          isMain
+          label="Search this topic"
+          placeholder={QUERY_EXAMPLE}
+          value={parameter('q')}
+          onCommit={commit}
+        />
         {partitionCount > 1 && (
           <Select
             label="Partition"
@@ -110,7 +121,7 @@ export function TopicRecords({ topic, outline }: { topic: string; outline: Topic
             <Box
               label="Position: an offset such as 42 or -10, or a time such as @-15m or @2026-05-01 12:00"
               placeholder="From 42, @-15m"
-              value={position}
+              value={parameter('at')}
               onCommit={(at) => go(linkHere({ at, order: at === '' || at === 'end' ? null : 'oldest' }))}
             />
           </>

@@ -9,6 +9,7 @@ import { refresh, revision } from '../core/session';
 import { widthFor } from '../records/columns';
 import { DecodingChoice, decodings } from '../records/decodings';
 import { addressOf, parseAddress } from '../records/feed';
+import { useFilterParameter } from '../records/filter-parameter';
 import { RecordPanel } from '../records/record-panel';
 import { Bar } from '../ui/chart';
 import { InlineJson } from '../ui/code';
@@ -25,7 +26,7 @@ interface Reading {
 }
 
 function useRows(topic: string): Reading {
-  const [at, key, cursor] = [parameter('at'), parameter('key'), parameter('cursor')];
+  const [at, key, cursor] = [useFilterParameter('at'), parameter('key'), parameter('cursor')];
   const request = {
     topic,
     ...(at && { at }),

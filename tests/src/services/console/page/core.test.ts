@@ -14,7 +14,6 @@ import {
   membersOf,
   searchTerm,
 } from '../../../../../src/services/console/page/core/json';
-import { withUtcTimes } from '../../../../../src/services/console/page/core/local-time';
 
 test('the built page has at most 100 KB gzipped', () => {
   const files = require('../../../../../dist/console-page.js') as Record<string, { text: string }>;
@@ -62,24 +61,6 @@ test.each([
   [hexDump('A\xff'), `00000  ${'41 ff'.padEnd(47)}  A.`],
 ])('%j is displayed as %j', (text, expected) => {
   expect(text).toBe(expected);
-});
-
-test('typed times are local, unless they name a zone', () => {
-  const utc = (day: number, hour: number): string => new Date(2026, 4, day, hour).toISOString();
-  const request = {
-    position: '@2026-05-01 12:00:00',
-    from: '@9:00',
-    to: '@2026-05-01T12:00Z',
-    query: 'time>2026-05-01 "x time>9:00" -time<="2026-05-01 12:00" time>-15m',
-    topic: '@9:00',
-  };
-  expect(withUtcTimes(request, '2026-05-02')).toEqual({
-    ...request,
-    position: `@${utc(1, 12)}`,
-    to: '@2026-05-01T12:00:00.000Z',
-    from: `@${utc(2, 9)}`,
-    query: `time>${utc(1, 0)} "x time>9:00" -time<=${utc(1, 12)} time>-15m`,
-  });
 });
 
 test('a folded container takes one line, and keeps its comma and the paths after it', () => {

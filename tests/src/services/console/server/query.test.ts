@@ -38,6 +38,10 @@ test.each([
   ['value."a b"[1].c:"}" value."a b".c:"}" value."a b"[*]:1', true],
   ['value."a b".*>1', false],
   ['key:0x37', true],
+  ['value.total > 10 Value.total <= 10.5', true],
+  ['Time>1970-01-01 00:16 UTC time<1970-01-01 1:17 am +01:00', true],
+  ['time>1970-01-01 00:17 Z', false],
+  ['value.name>"1,000" value.name>2026-05-01 value.name<K', true],
   ['offset>=40 partition:2 time>-1m', true],
 ])('the query %s matches: %s', (query, isMatch) => {
   const matcher = new Matcher(parseQuery(query), 1_000_000, false);
@@ -69,6 +73,17 @@ test.each([
   ['time>"Dec 26"', 'needs a time'],
   ['time>2026-02-30', 'needs a time'],
   ['offset>x', 'needs a whole number'],
+  ...['1,000', '1.000,50', '1_000', '10k', '$5', '.5', '10,', '1/2/2026'].map((text) => [
+    `value.total>${text}`,
+    'would be compared as text',
+  ]),
+  ...[':>10', '=>10', '<>10', ':>= 10'].map((text) => [`value.total${text}`, 'has two signs']),
+  ['value.total>1 000', 'ends at the space'],
+  ['value.at>2026-05-01 19:30', 'write value.at>2026-05-01T19:30'],
+  ['time>19.30', 'in the 1970s'],
+  ['time>1 May 2026', 'in the 1970s'],
+  ['time:2026-05-01', 'a single millisecond'],
+  ['time>2026-05-01 19:30 CET', 'the time zone CET'],
   ['a '.repeat(17), 'more than 16 terms'],
 ])('the query %s is rejected', (query, message) => {
   expect(() => new Matcher(parseQuery(query), 0, false)).toThrow(message);
