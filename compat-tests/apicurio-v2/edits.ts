@@ -54,16 +54,13 @@ type Writer = (pipeline: Pipeline, topic: string, edit: Edit) => Promise<unknown
 async function viaConsole({ adminPort }: Pipeline, topic: string, edit: Edit, isNew: boolean) {
   const client = new ConsoleClient(adminPort);
   const record = await client.call('record', { topic, partition: 0, offset: 0 });
-  const inputOf = (
-    { base64, editable, format, framing, schemaId, text }: Payload,
-    side: string,
-  ): PayloadInput => {
+  const inputOf = ({ base64, format, framing, schemaId, text }: Payload, side: string): PayloadInput => {
     if (format === 'connect-json') {
       const stored = atob(base64!);
       return { text: edit(isNew ? JSON.stringify(JSON.parse(stored).payload) : stored), isConnectJson: true };
     }
     const schema = isNew ? { subject: `${topic}-${side}` } : { id: schemaId!, framing: framing! };
-    return { text: edit(editable ?? text), schema };
+    return { text: edit(text), schema };
   };
   const headers = isNew
     ? []

@@ -12,7 +12,7 @@ import { Producer } from '../../src/client/produce/producer';
 import { TransactionSession } from '../../src/client/produce/transaction-session';
 import { Broker } from '../../src/embedded';
 import { readManifest } from '../../src/migration/clone/manifest';
-import { withUtcTimes } from '../../src/services/console/page/core/local-time';
+import { withTimeZones } from '../../src/services/console/page/core/local-time';
 import { openTransaction, runCommand } from '../support/admin-broker';
 import { ConsoleClient } from '../support/console-client';
 import { waitUntil } from '../support/wait';
@@ -209,7 +209,7 @@ async function firstMatch(request: object): Promise<number> {
 
 const forTimes: FrontEnds = {
   'console search': (time) => firstMatch({ query: `time>="${time}"` }),
-  'console page': async (time) => firstMatch(withUtcTimes({ query: `time>="${time}"` }, '2025-06-01')),
+  'console page': async (time) => firstMatch(withTimeZones({ query: `time>="${time}"` }, '2025-06-01')),
   'HTTP read': async (time) =>
     END - (await rest(`/topics/t/records?timeout=0&timestamp=${encodeURIComponent(time)}`)).records.length,
 };

@@ -11,9 +11,9 @@ const ZEROS_MAX = 20;
 /** Each level copies its text, so deeper values stay as they are. */
 const DEPTH_MAX = 16;
 /** Fractional digits of a second, by the start of the type's name. */
-const precisions: Readonly<Record<string, number>> = { '': 3, Micro: 6, Nano: 9 };
-/** What Debezium writes for PostgreSQL's infinite dates and timestamps. */
-const INFINITIES: Readonly<Record<string, readonly string[]>> = {
+export const precisions: Readonly<Record<string, number>> = { '': 3, Micro: 6, Nano: 9 };
+/** What Debezium writes for PostgreSQL's infinite dates and timestamps: pairs of the future and the past. */
+export const INFINITIES: Readonly<Record<string, readonly string[]>> = {
   Date: ['2146033979', '-2147472691'],
   Timestamp: ['9223372036854775807', '-9223372036854775808', '9223372036825200000', '-9223372036832400000'],
 };
@@ -31,7 +31,6 @@ export const mayBeEnvelope = (bytes: Buffer, at = 0, length = bytes.length): boo
 export class ConnectJson {
   /** Recent envelopes up to their payloads. Most of a record is its schema, which need not be parsed again. */
   #heads: { readonly bytes: Buffer; readonly schema: ConnectSchema | null }[] = [];
-  readonly #fields = new WeakMap<object, ReadonlyMap<unknown, ConnectSchema>>();
   #latest: { readonly json: Buffer; readonly schema: ConnectSchema | undefined } | null = null;
 
   /** @param valuesMax  JSON with more values is not read. */
@@ -63,7 +62,7 @@ export class ConnectJson {
   }
 
   #json(node: JsonNode, schema: ConnectSchema | undefined): Buffer {
-    this.#latest = { json: Buffer.from(this.#readable(node, schema)), schema };
+    this.#latest = { json: Buffer.from(converted(node, schema, logicalValue)), schema };
     return this.#latest.json;
   }
 
@@ -96,31 +95,48 @@ export class ConnectJson {
     }
     return { payload, schema };
   }
-
-  /** A record may have any JSON as its schema. */
-  #readable(node: JsonNode, schema: ConnectSchema | null | undefined, depth = 0): string {
-    if (depth > DEPTH_MAX) return jsonBytesOf(node).toString();
-    const logical = schema?.name === undefined || node.kind === 'null' ? null : logicalValue(node, schema);
-    if (logical !== null) return logical;
-    if (node.kind === 'array' && schema?.items)
-      return `[${node.children.map((child) => this.#readable(child, schema.items, depth + 1))}]`;
-    if (node.kind !== 'object' || !Array.isArray(schema?.fields)) return jsonBytesOf(node).toString();
-    const fields =
-      this.#fields.get(schema) ??
-      new Map(schema.fields.map((one: ConnectSchema | null) => [one?.field, one!]));
-    this.#fields.set(schema, fields);
-    const members = membersOf(node).map(
-      ([name, value]) => `${jsonBytesOf(name)}:${this.#readable(value, fields.get(textOf(name)), depth + 1)}`,
-    );
-    return `{${members}}`;
-  }
 }
 
-function logicalValue(node: JsonNode, schema: ConnectSchema): string | null {
-  const type =
-    /^(?:io\.debezium\.(?:time|data)|org\.apache\.kafka\.connect\.data)\.(\w+)$/.exec(
-      typeof schema.name === 'string' ? schema.name : '',
-    )?.[1] ?? '';
+const fieldsByName = new WeakMap<object, ReadonlyMap<unknown, ConnectSchema>>();
+
+/**
+ * The JSON with other text for the values of logical types. A record may have any JSON as its schema.
+ *
+ * @param convert  Gets each value whose schema has a name, unless it is null. It returns null to leave the value as it is.
+ */
+export function converted(
+  node: JsonNode,
+  schema: ConnectSchema | null | undefined,
+  convert: (node: JsonNode, schema: ConnectSchema) => string | null,
+  depth = 0,
+): string {
+  if (depth > DEPTH_MAX) return jsonBytesOf(node).toString();
+  const logical = schema?.name === undefined || node.kind === 'null' ? null : convert(node, schema);
+  if (logical !== null) return logical;
+  if (node.kind === 'array' && schema?.items)
+    return `[${node.children.map((child) => converted(child, schema.items, convert, depth + 1))}]`;
+  if (node.kind !== 'object' || !Array.isArray(schema?.fields)) return jsonBytesOf(node).toString();
+  const fields =
+    fieldsByName.get(schema) ?? new Map(schema.fields.map((one: ConnectSchema | null) => [one?.field, one!]));
+  fieldsByName.set(schema, fields);
+  const members = membersOf(node).map(
+    ([name, value]) =>
+      `${jsonBytesOf(name)}:${converted(value, fields.get(textOf(name)), convert, depth + 1)}`,
+  );
+  return `{${members}}`;
+}
+
+/** Such as `Decimal` or `MicroTimestamp`. Empty for a type that is neither Connect's nor Debezium's. */
+export const logicalTypeOf = ({ name }: ConnectSchema): string =>
+  /^(?:io\.debezium\.(?:time|data)|org\.apache\.kafka\.connect\.data)\.(\w+)$/.exec(
+    typeof name === 'string' ? name : '',
+  )?.[1] ?? '';
+
+export const TIME_TYPE = /^(Micro|Nano|)(Date|Timestamp|Time)$/;
+
+/** The readable JSON of a stored value; null if it is shown as it is stored. */
+export function logicalValue(node: JsonNode, schema: ConnectSchema): string | null {
+  const type = logicalTypeOf(schema);
   const bytesOf = (text: JsonNode | undefined): Buffer =>
     Buffer.from(textOf(text), schema.hasLatin1Bytes === true ? 'latin1' : 'base64');
   if (type === 'Decimal') return decimalOf(bytesOf(node), scaleOf(schema.parameters?.scale));
@@ -130,7 +146,7 @@ function logicalValue(node: JsonNode, schema: ConnectSchema): string | null {
   }
   if (node.kind !== 'number') return null;
   const digits = jsonBytesOf(node).toString('latin1', 0, 21);
-  const [, unit = '', kind] = /^(Micro|Nano|)(Date|Timestamp|Time)$/.exec(type) ?? [];
+  const [, unit = '', kind] = TIME_TYPE.exec(type) ?? [];
   if (kind === undefined || !/^-?\d{1,19}$/.test(digits)) return null;
   const [count, precision] = [BigInt(digits), precisions[unit]!];
   if (INFINITIES[kind]?.includes(digits)) return count < 0n ? '"-infinity"' : '"infinity"';
@@ -170,5 +186,5 @@ function decimalOf(bytes: Buffer, scale: number): string | null {
   return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }
 
-const scaleOf = (value: unknown): number =>
+export const scaleOf = (value: unknown): number =>
   typeof value === 'string' || typeof value === 'number' ? Number(value) : Number.NaN;

@@ -37,9 +37,8 @@ async function maybeKeep(
     warn(`the timestamp is replaced, because ${topic} has message.timestamp.type=LogAppendTime`);
     return false;
   }
-  const retentionMs = Number(setting('retention.ms').value);
-  if (!setting('cleanup.policy').value?.includes('delete') || retentionMs < 0 || ageMs <= retentionMs)
-    return false;
+  const retentionMs = timeRetentionOf(configs);
+  if (ageMs <= retentionMs) return false;
   const isDefault = setting('retention.ms').source === DEFAULT_CONFIG && !(await hasStatedRetention(cluster));
   if (isDefault && (await isTopicNew())) {
     await alterConfigs(cluster, resource, [{ operation: 'set', key: 'retention.ms', value: '-1' }]);
@@ -49,6 +48,15 @@ async function maybeKeep(
     `the record is older than retention.ms=${retentionMs} of ${topic}, so retention may delete it within minutes. Give the topic retention.ms=-1 to keep it`,
   );
   return false;
+}
+
+/** The age at which a topic deletes a record by the timestamp that its producer gave it. Infinite if it never does. */
+export function timeRetentionOf(configs: readonly { name: string; value: string | null }[]): number {
+  const value = (name: string): string => configs.find((config) => config.name === name)?.value ?? '';
+  const isByAge =
+    value('cleanup.policy').includes('delete') && value('message.timestamp.type') !== 'LogAppendTime';
+  const retentionMs = Number(value('retention.ms'));
+  return isByAge && retentionMs >= 0 ? retentionMs : Number.POSITIVE_INFINITY;
 }
 
 const RETENTION_TIME = /^log\.retention\.(?:ms|minutes|hours)$/;

@@ -51,8 +51,7 @@ export interface Calls extends AdminCalls, CdcCalls {
   record: Call<RecordAddress & Decodings, RecordDetail>;
   /** What has become of records whose transactions were open, in the same order. At most 5,000. */
   outcomes: Call<{ records: OpenRecord[] }, { outcomes: Outcome[] }>;
-  /** `records` has the first 1,000 of `count`. */
-  produce: Call<ProduceRequest, Change & { count: number; records: RecordAddress[] }>;
+  produce: Call<ProduceRequest, ProduceResult>;
 
   groups: Call<Empty, { groups: GroupSummary[]; isIncomplete?: boolean } & Gathered>;
   group: Call<{ group: string }, GroupDetail>;
@@ -151,8 +150,6 @@ export interface Payload {
   message?: string;
   /** Only for a truncated JSON value in a list: its first members. A name or JSON that is cut ends in `…`. */
   members?: [name: string, json: string][];
-  /** Only in `record`: the JSON that its schema encodes, if `text` has dates or decimals in another form. */
-  editable?: string;
   /** Why it was not decoded. */
   problem?: string;
   /** The stored bytes. Only in `record`, and only up to 1 MiB. */
@@ -310,7 +307,7 @@ export interface DownloadRequest extends Decodings {
   topic: string;
   partitions?: number[];
   query?: string;
-  /** Positions; by default `start` and `end`. `to` is exclusive. */
+  /** Positions; by default `start` and `end`. `to` is exclusive. A time is compared with each record's timestamp. */
   from?: string;
   to?: string;
 }
@@ -318,8 +315,8 @@ export interface DownloadRequest extends Decodings {
 /** `schema`: JSON, encoded with that schema or with the latest version of that subject; for Protobuf as `message`, or else as the first message. */
 export type PayloadInput =
   | null
-  /** With `isConnectJson`, a key or value is checked against its own `schema`, or gets that of the topic's records. */
-  | { text: string; isConnectJson?: boolean }
+  /** With `isConnectJson`, a bare payload gets the schema of `original`, or else that of the topic's records. */
+  | { text: string; isConnectJson?: boolean; original?: { base64: string } }
   | { base64: string }
   | {
       text: string;
@@ -333,9 +330,38 @@ export type ProduceRequest = { topic: string } & (
       value: PayloadInput;
       headers: { name: string; value: PayloadInput }[];
     }
-  /** The lines of a download; at most 8 MiB. */
-  | { lines: string }
+  | {
+      /** The lines of a download; at most 8 MiB. */
+      lines: string;
+      /** The records to write, counted from 1, such as `1-3,7`. By default all. */
+      only?: string;
+      /** The number of records in the file to which `only` refers. */
+      total?: number;
+      /** The user knows that retention may delete old records. */
+      mayExpire?: boolean;
+    }
 );
+
+/** The records of an upload that are older than the topic's retention. */
+export interface ExpiredRecords {
+  count: number;
+  /** Of the first. */
+  line: number;
+  /** null without DescribeConfigs: they are older than the default. */
+  retentionMs: number | null;
+  keepDenial: Denial;
+}
+
+export interface ProduceResult extends Change {
+  /** The records that are written. */
+  count: number;
+  /** The first 1,000 of them. */
+  records: RecordAddress[];
+  /** Nothing is written, because the request lacks `mayExpire`. */
+  expired?: ExpiredRecords;
+  /** Why an upload has stopped, its other records in the form of `only`, and how many the file has. */
+  failure?: { message: string; notWritten: string; unknown: string; total: number };
+}
 
 // Topics
 

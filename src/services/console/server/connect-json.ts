@@ -1,13 +1,16 @@
 /** Gives typed keys and values the envelope of Connect's JSON converter. */
+import type { ConnectSchema } from '../../../client/cdc/connect-schema';
+import { mayBeEnvelope } from '../../../client/cdc/logical-values';
+import { storedJson } from '../../../client/cdc/stored-values';
 import { Budget } from '../../../schema/budget';
 import { isConnectEnvelope, writeConnectJson } from '../../../schema/connect-json';
 import type { Side } from '../../../schema/framing';
-import { type JsonObject, parseJson } from '../../../schema/json';
+import { type JsonObject, type JsonValue, parseJson, printJson, toPlain } from '../../../schema/json';
 import { Operation } from '../../../security/authorizer/actions';
 import type { RecordRow } from './api';
 import { readRecord, readRecords } from './browse';
 import { type Context, seesTopic } from './context';
-import { PAYLOAD_STEPS } from './decoder';
+import { PARSED_VALUES_MAX, PAYLOAD_STEPS } from './decoder';
 import { codeOf, invalid } from './errors';
 import { Input } from './input';
 
@@ -42,9 +45,14 @@ async function newestEnvelope(
   );
 }
 
-/** A bare payload gets the schema of the topic's newest record. */
+/**
+ * A bare payload has decimals and dates as the console shows them. A whole envelope is written as it is.
+ *
+ * @param original  The stored form of the record that was edited. Without it, the topic's newest record has the schema.
+ */
 export async function encodeConnectJson(
   text: Buffer,
+  original: Buffer | null,
   side: Side,
   topic: string,
   context: Context,
@@ -52,12 +60,18 @@ export async function encodeConnectJson(
   const budget = new Budget(PAYLOAD_STEPS, `checking the ${side}`);
   try {
     const json = parseJson(text, budget);
-    const model = isConnectEnvelope(json) ? json : await newestEnvelope(context, topic, side, budget);
-    return writeConnectJson(json, model, budget);
+    if (isConnectEnvelope(json)) return writeConnectJson(json, json, budget);
+    const model =
+      original === null ? await newestEnvelope(context, topic, side, budget) : parseJson(original, budget);
+    if (!isConnectEnvelope(model)) throw invalid('the original has no schema');
+    const bytesOf = (value: JsonValue): Buffer => Buffer.from(printJson(value, budget));
+    const schema = toPlain(model.get('schema')!) as ConnectSchema | null;
+    const payload = storedJson(bytesOf(json), schema, PARSED_VALUES_MAX, bytesOf(model.get('payload')!));
+    return writeConnectJson(parseJson(payload, budget), model, budget);
   } catch (error) {
     if (codeOf(error) !== 'invalid') throw error;
-    throw invalid(
-      `The ${side} cannot be sent as Connect's JSON: ${(error as Error).message}. Choose Text to send it unchecked.`,
-    );
+    // As text, a bare payload would lack the schema that the topic's consumers need.
+    const way = mayBeEnvelope(text) ? ' Choose Text to send it unchecked.' : '';
+    throw invalid(`The ${side} cannot be sent as Connect's JSON: ${(error as Error).message}.${way}`);
   }
 }

@@ -69,6 +69,10 @@ export function codecOf({ id, parsed }: RestSchema, message: MessageSelector): P
   return codec;
 }
 
+/** undefined unless one of Connect's converters has registered the schema. */
+export const connectSchemaIn = ({ parsed }: RestSchema): ConnectSchema | undefined =>
+  parsed.type === 'PROTOBUF' ? undefined : connectSchemaOf(parsed.source.text);
+
 export function framesOf(record: StoredRecord, side: Side): readonly Frame[] {
   const bytes = record[side];
   return bytes === null ? [] : readFrames(bytes, record.headerCount === 0 ? [] : record.headers, side);
@@ -174,15 +178,14 @@ export class Decoder {
   }
 
   #decodeFrame(bytes: Buffer, frame: Frame, schema: RestSchema): Decoded {
-    const { source, type } = schema.parsed;
+    const { type } = schema.parsed;
     const { message, payload } = contentOf(bytes, frame, type);
     const codec = codecOf(schema, message);
     const budget = new Budget(PAYLOAD_STEPS, 'decoding', this.context.memory.textLengthMax);
     budget.checkTextLength(payload.length);
     const text = codec.decode(payload, 'readable', budget);
     budget.checkTextLength(text.length);
-    if (type !== 'PROTOBUF' && !this.#connectSchemas.has(schema))
-      this.#connectSchemas.set(schema, connectSchemaOf(source.text));
+    if (!this.#connectSchemas.has(schema)) this.#connectSchemas.set(schema, connectSchemaIn(schema));
     const [json, connectSchema] = [Buffer.from(text), this.#connectSchemas.get(schema)];
     const decoded = {
       bytes: json,

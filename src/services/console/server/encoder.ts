@@ -1,4 +1,5 @@
-/** Encodes the JSON keys and values that the user has typed. */
+/** Encodes the JSON keys and values that the user has typed, with decimals and dates as the console shows them. */
+import { storedJson } from '../../../client/cdc/stored-values';
 import type { ProducedRecord } from '../../../client/produce/producer';
 import { Budget } from '../../../schema/budget';
 import { frameRecord, type TopicFraming } from '../../../schema/frame-writer';
@@ -13,7 +14,7 @@ import { EXPECTED_FRAMING, type Framing, isFraming } from '../../../text/framing
 import { clientFor } from '../../admin/client';
 import { readTopicFraming } from '../../rest/framings';
 import type { SchemaContext } from './context';
-import { codecOf, PAYLOAD_STEPS, schemasOf } from './decoder';
+import { codecOf, connectSchemaIn, PARSED_VALUES_MAX, PAYLOAD_STEPS, schemasOf } from './decoder';
 import { ConsoleError, invalid } from './errors';
 import type { Input } from './input';
 
@@ -46,7 +47,9 @@ export async function encode(
   const ofTopic = requested === null ? await topicFraming(context, topic, side) : null;
   const budget = new Budget(PAYLOAD_STEPS, `encoding the ${side}`);
   const codec = codecOf(schema, indexes);
-  const payload = codec.encode(parseJson(record[side]!, budget), 'readable', budget);
+  const [typed, connect] = [parseJson(record[side]!, budget), connectSchemaIn(schema)];
+  const json = connect ? parseJson(storedJson(record[side]!, connect, PARSED_VALUES_MAX), budget) : typed;
+  const payload = codec.encode(json, 'readable', budget);
   const writer = {
     id,
     guid,

@@ -87,10 +87,7 @@ export function payloadOf(
     sizeBytes: stored.length,
     ...rest,
   };
-  if (isDetail && stored.length <= BASE64_SIZE_BYTES_MAX) {
-    payload.base64 = stored.toString('base64');
-    if (format !== 'connect-json' && source?.equals(bytes) === false) payload.editable = source.toString();
-  }
+  if (isDetail && stored.length <= BASE64_SIZE_BYTES_MAX) payload.base64 = stored.toString('base64');
   const isJson = format !== 'binary' && format !== 'text';
   if (hasMembers && !isDetail && isTruncated && isJson && bytes.length <= SKIPPED_SIZE_BYTES_MAX)
     payload.members = membersIn(bytes, MEMBERS_MAX).map(([name, value]) => [

@@ -1,7 +1,8 @@
 /** Writes records that the user has typed or uploaded. */
-import { CompressionCode } from '../../../../protocol/batch';
+import { buildBatch, CompressionCode } from '../../../../protocol/batch';
 import { type ProducedRecord, Producer } from '../../../client/produce/producer';
 import { dataSizeOf, fieldsOf, recordOf } from '../../../client/produce/record-json';
+import { type NumberedRecord, Upload } from '../../../client/produce/upload';
 import { RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
 import { Operation, Resource } from '../../../security/authorizer/actions';
 import { bytesJson } from '../../../text/bytes-json';
@@ -9,11 +10,13 @@ import { commandLine, shellWords } from '../../../text/command-line';
 import { counted } from '../../../text/counted';
 import { InputError } from '../../../text/encoding';
 import { JsonStream } from '../../../text/json-stream';
-import type { Calls } from './api';
+import { Ranges } from '../../../text/ranges';
+import type { ProduceResult } from './api';
 import { encodeConnectJson } from './connect-json';
 import { type Context, connectionOptions } from './context';
 import { encode } from './encoder';
 import { ConsoleError, codeOf, invalid } from './errors';
+import { expiredAmong } from './expired-records';
 import { Input } from './input';
 import { HEADERS_MAX } from './stored-record';
 import { UploadCheck } from './upload-check';
@@ -67,22 +70,24 @@ async function typedRecord(input: Input, topic: string, context: Context): Promi
     headers,
   };
   for (const side of SIDES) {
-    const schema = schemaIn(input.fields[side], side);
+    const [schema, typed] = [schemaIn(input.fields[side], side), new Input(input.fields[side] ?? {})];
     if (schema !== null) record = await encode(record, side, schema, topic, context);
-    else if (new Input(input.fields[side] ?? {}).flag('isConnectJson'))
-      record = { ...record, [side]: await encodeConnectJson(record[side]!, side, topic, context) };
+    else if (typed.flag('isConnectJson')) {
+      const original = bytesOf(typed.fields.original, `the original ${side}`);
+      record = { ...record, [side]: await encodeConnectJson(record[side]!, original, side, topic, context) };
+    }
   }
   return record;
 }
 
-async function uploadedRecords(lines: Buffer, topic: string, context: Context): Promise<ProducedRecord[]> {
+async function uploadedRecords(lines: Buffer, topic: string, context: Context): Promise<NumberedRecord[]> {
   if (lines.length > LINES_SIZE_BYTES_MAX)
     throw invalid(`lines: they exceed the limit of ${LINES_SIZE_BYTES_MAX} bytes`);
   const { memory } = context;
   const stream = new JsonStream({ valuesMax: Math.min(memory.valuesMax, VALUES_MAX) });
   const upload = new UploadCheck(context, topic);
   let recordsBytes = 0;
-  const records: ProducedRecord[] = [];
+  const records: NumberedRecord[] = [];
   for (let at = 0; at < lines.length; at += CHUNK_SIZE_BYTES) {
     // Room for what the densest chunk adds.
     const reservedBytes = recordsBytes + CHUNK_FACTOR * Math.min(CHUNK_SIZE_BYTES, lines.length - at);
@@ -96,7 +101,11 @@ async function uploadedRecords(lines: Buffer, topic: string, context: Context): 
         throw invalid(`lines: there are more than ${records.length} records`);
       try {
         const fields = fieldsOf(item.node);
-        records.push(recordOf(fields, context.nowMs, () => {}));
+        records.push({
+          ...recordOf(fields, context.nowMs, () => {}),
+          line: item.line,
+          position: records.length + 1,
+        });
         for (const side of SIDES) await upload.check(fields, records.at(-1)!, side);
       } catch (error) {
         throw new ConsoleError(codeOf(error) ?? 'invalid', `line ${item.line}: ${(error as Error).message}`);
@@ -114,8 +123,14 @@ async function uploadedRecords(lines: Buffer, topic: string, context: Context): 
 }
 
 /** A record that is too long for a command line is taken from a file, as an upload is. */
-function produceCommand(topic: string, typed: ProducedRecord | null, context: Context): string {
-  const command = commandLine('produce', [topic], ['--json', ...connectionOptions(context)]);
+function produceCommand(
+  topic: string,
+  typed: ProducedRecord | null,
+  only: Ranges | null,
+  context: Context,
+): string {
+  const selection = only === null ? [] : ['--only', `${only}`];
+  const command = commandLine('produce', [topic], ['--json', ...selection, ...connectionOptions(context)]);
   if (typed === null || dataSizeOf(typed) > COMMAND_LENGTH_MAX) return `${command} < FILE`;
   const line = JSON.stringify({
     partition: typed.partition ?? undefined,
@@ -130,13 +145,38 @@ function produceCommand(topic: string, typed: ProducedRecord | null, context: Co
     : `${shellWords('printf', '%s', line)} | ${command}`;
 }
 
-export async function produce(input: Input, context: Context): Promise<Calls['produce']['response']> {
-  const topic = input.name('topic');
-  if (!context.permissions.may(Operation.write, Resource.topic, topic))
-    throw new ConsoleError('forbidden', `${context.principal} has no Write permission on topic ${topic}`);
-  const records = input.has('lines')
+function selectionOf(input: Input): Ranges | null {
+  if (!input.has('only')) return null;
+  const only = Ranges.parse(input.text('only'));
+  if (only === null) throw invalid('only: expected the numbers of records, such as 1-3,7');
+  return only;
+}
+
+/** Empty if the record is not too large. */
+async function sizeRemedy(record: ProducedRecord, producer: Producer, context: Context): Promise<string> {
+  const [{ batchSizeBytesMax, topic }, { length }] = [
+    await producer.limits(),
+    buildBatch({ records: [record] }),
+  ];
+  const options = ['--set', `max.message.bytes=${length}`, ...connectionOptions(context)];
+  return length > batchSizeBytesMax
+    ? ` To raise the limit: ${commandLine('topic alter', [topic], options)}`
+    : '';
+}
+
+/** Everything that can be known before the first record is sent. */
+async function prepared(input: Input, topic: string, only: Ranges | null, context: Context) {
+  const isUpload = input.has('lines');
+  const all = isUpload
     ? await uploadedRecords(Buffer.from(input.text('lines')), topic, context)
-    : [await typedRecord(input, topic, context)];
+    : [{ ...(await typedRecord(input, topic, context)), line: 1, position: 1 }];
+  const records = all.filter(({ position }) => only?.has(position) ?? true);
+  if (only !== null && input.integer('total', { otherwise: all.length }) !== all.length)
+    throw invalid(
+      `The file now has ${counted(all.length, 'record')} instead of ${input.fields.total}, so it is not known which of them are written. Correct a record without removing it.`,
+    );
+  if (records.length === 0)
+    throw invalid(`only: the file has ${counted(all.length, 'record')}, and none of these`);
   const producer = new Producer(context.cluster, {
     topic,
     acks: -1,
@@ -145,34 +185,65 @@ export async function produce(input: Input, context: Context): Promise<Calls['pr
     allowAutoTopicCreation: false,
   });
   await producer.start();
-  const isMisplaced = ({ partition }: ProducedRecord): boolean => (partition ?? 0) >= producer.partitionCount;
-  if (!input.has('lines') && isMisplaced(records[0]!))
-    throw invalid(`Topic ${topic} has no partition ${records[0]!.partition}`);
-  // As in `pyralog produce`: a copy of a topic may have fewer partitions, and their records are partitioned by key.
-  const placed = records.map((record) => (isMisplaced(record) ? { ...record, partition: null } : record));
-  const addresses: Calls['produce']['response']['records'] = [];
-  let sent = 0;
-  try {
-    for (; sent < records.length; sent += LISTED_MAX) {
-      for (const { baseOffset, count, partition } of await producer.write(
-        placed.slice(sent, sent + LISTED_MAX),
-      ))
-        for (let at = 0; at < count && addresses.length < LISTED_MAX; at++)
-          addresses.push({ topic, partition, offset: baseOffset + at });
+  const refusalOf = await producer.recordCheck();
+  for (const [at, record] of records.entries()) {
+    const refusal = refusalOf(record);
+    if (refusal !== null) {
+      const remedy = await sizeRemedy(record, producer, context);
+      throw invalid(`${isUpload ? `line ${record.line}: ` : ''}${refusal}. Nothing is written.${remedy}`);
     }
-  } catch (error) {
-    const code = codeOf(error);
-    if (records.length === 1) throw error;
-    const progress = `${sent} or more of ${records.length} records`;
-    context.changed(`write an upload to topic ${topic}, which failed after ${progress}`, { topic });
-    throw code === null
-      ? error
-      : new ConsoleError(code, `${(error as Error).message} (after ${progress} were written)`);
+    if ((record.partition ?? 0) >= producer.partitionCount) {
+      if (!isUpload) throw invalid(`Topic ${topic} has no partition ${record.partition}`);
+      // As in `pyralog produce`: a copy of a topic may have fewer partitions, and their records are partitioned by key.
+      records[at] = { ...record, partition: null };
+    }
+    if (at % LISTED_MAX === 0 && context.isSliceOver()) await context.pause();
   }
-  context.changed(`write ${counted(records.length, 'record')} to topic ${topic}`, { topic });
+  const expired = isUpload && !input.flag('mayExpire') ? await expiredAmong(records, topic, context) : null;
+  return { expired, producer, records, total: all.length };
+}
+
+/** The page takes `unavailable` to mean that a change may have been made. */
+const notWritten = (error: unknown): unknown =>
+  codeOf(error) === 'unavailable'
+    ? new ConsoleError('busy', `${(error as Error).message}. Nothing is written.`)
+    : error;
+
+/** One record is written or fails. An upload that has begun always returns, with the outcome of each record. */
+export async function produce(input: Input, context: Context): Promise<ProduceResult> {
+  const [topic, only] = [input.name('topic'), selectionOf(input)];
+  if (!context.permissions.may(Operation.write, Resource.topic, topic))
+    throw new ConsoleError('forbidden', `${context.principal} has no Write permission on topic ${topic}`);
+  const { expired, producer, records, total } = await prepared(input, topic, only, context).catch(
+    (error: unknown) => Promise.reject(notWritten(error)),
+  );
+  const typed = input.has('lines') ? null : records[0]!;
+  const addresses: ProduceResult['records'] = [];
+  const result = { command: produceCommand(topic, typed, only, context), count: 0, records: addresses };
+  if (expired !== null) return { ...result, expired };
+  const upload = new Upload(producer, {
+    onWritten({ baseOffset, count, partition }) {
+      for (let at = 0; at < count && addresses.length < LISTED_MAX; at++)
+        addresses.push({ topic, partition, offset: baseOffset + at });
+    },
+  });
+  for (let at = 0; at < records.length; at += LISTED_MAX) {
+    await upload.add(records.slice(at, at + LISTED_MAX));
+    if (context.isSliceOver()) await context.pause().catch((error: Error) => upload.fail(error));
+  }
+  const outcome = await upload.settled();
+  const { failure, unknown, writtenCount: count } = outcome;
+  const doubt = unknown.isEmpty ? '' : `, and perhaps ${unknown.count} more,`;
+  if (count > 0 || !unknown.isEmpty)
+    context.changed(`write ${counted(count, 'record')}${doubt} to topic ${topic}`, { topic });
+  if (failure === null || count === records.length) return { ...result, count };
+  const { error, line } = failure;
+  if (typed !== null)
+    throw unknown.isEmpty ? notWritten(error) : new ConsoleError('unavailable', error.message);
+  const message = `${line === null ? '' : `Line ${line}: `}${error.message}`;
   return {
-    command: produceCommand(topic, input.has('lines') ? null : records[0]!, context),
-    count: records.length,
-    records: addresses,
+    ...result,
+    count,
+    failure: { message, notWritten: `${outcome.notWritten}`, unknown: `${unknown}`, total },
   };
 }

@@ -1,11 +1,12 @@
 /** Registers, checks, configures and deletes schemas, through the registry's own routes and with their permissions. */
+import { ConnectJson } from '../../../client/cdc/logical-values';
 import { Budget } from '../../../schema/budget';
 import { findMessage, messagesOf } from '../../../schema/message-names';
 import { shellWords } from '../../../text/command-line';
 import type { Calls } from './api';
 import type { Change } from './common-api';
 import type { Context } from './context';
-import { codecOf, hasSchemas, PAYLOAD_STEPS, schemasOf } from './decoder';
+import { codecOf, connectSchemaIn, hasSchemas, PAYLOAD_STEPS, schemasOf } from './decoder';
 import { ConsoleError, invalid } from './errors';
 import type { Input } from './input';
 import { indented, REGISTRY_OFF } from './subjects';
@@ -109,7 +110,8 @@ export async function exampleOf(input: Input, context: Context): Promise<Calls['
     : [0];
   if (typeof message === 'string') throw invalid(`message: expected one of ${message}`);
   const budget = new Budget(PAYLOAD_STEPS / 5, 'the example', EXAMPLE_LENGTH_MAX);
-  const text = codecOf(schema, message).example(budget);
+  const [stored, connect] = [codecOf(schema, message).example(budget), connectSchemaIn(schema)];
+  const text = (connect && new ConnectJson().convert(Buffer.from(stored), connect)?.toString()) ?? stored;
   budget.checkTextLength(text.length);
   return { text: text.length > EXAMPLE_LENGTH_MAX / 8 ? text : indented(text) };
 }

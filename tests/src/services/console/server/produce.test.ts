@@ -1,8 +1,9 @@
 import type { PayloadInput } from '../../../../../src/services/console/server/api';
-import { readRecord, readRecords } from '../../../../../src/services/console/server/browse';
+import { readRecords } from '../../../../../src/services/console/server/browse';
 import { topicFraming } from '../../../../../src/services/console/server/encoder';
 import { Input } from '../../../../../src/services/console/server/input';
 import { produce } from '../../../../../src/services/console/server/produce';
+import { exampleOf } from '../../../../../src/services/console/server/subject-changes';
 import { SimulatedConsole } from './simulated-console';
 
 const simulated = new SimulatedConsole(1, { 'registry.port': '0' });
@@ -143,7 +144,20 @@ test('a broker without a registry accepts a decoded upload', async () => {
   expect(await plain.cluster.until(produce(input, plain.contextOf()))).toMatchObject({ count: 1 });
 });
 
-test('a value has a separate text for editing only if its schema changes how it is shown', async () => {
+const DECIMAL = { type: 'bytes', name: 'org.apache.kafka.connect.data.Decimal', parameters: { scale: '2' } };
+
+test('an edited payload has the schema of its original, and the values that the panel shows', async () => {
+  const stored = (payload: string): string => JSON.stringify({ schema: DECIMAL, payload });
+  const original = { base64: btoa(stored('ZA==')) };
+  await send('wrapped', { text: JSON.stringify(WRAPPED) });
+  for (const text of ['2500', '"2500"']) {
+    const { command: line } = await send('wrapped', { text, isConnectJson: true, original });
+    expect(line).toContain(JSON.stringify(stored('A9CQ')));
+    expect(await newestIn('wrapped')).toMatchObject({ text: '2500.00' });
+  }
+});
+
+test('a date of a schema that Connect has registered is typed as it is shown, also in its example', async () => {
   const born = { name: 'born', type: { type: 'int', 'connect.name': 'io.debezium.time.Date' } };
   await command('create', 'dates', '[[1]]');
   await command(
@@ -151,12 +165,9 @@ test('a value has a separate text for editing only if its schema changes how it 
     'dates-value',
     JSON.stringify({ schema: JSON.stringify({ type: 'record', name: 'Row', fields: [born] }) }),
   );
-  await send('dates', { text: '{"born":1}', schema: { subject: 'dates-value' } });
-  const texts: unknown[] = [];
-  for (const topic of ['dates', 'avro', 'wrapped'])
-    texts.push(
-      (await run(readRecord(new Input({ topic, partition: 0, offset: 0 }), simulated.contextOf()))).value!
-        .editable,
-    );
-  expect(texts).toEqual(['{"born":1}', undefined, undefined]);
+  const schema = { subject: 'dates-value' };
+  const { text } = await run(exampleOf(new Input(schema), simulated.contextOf()));
+  await send('dates', { text: text.replace('1970-01-01', '1815-12-10'), schema });
+  expect(await newestIn('dates')).toMatchObject({ text: '{"born":"1815-12-10"}' });
+  await expect(send('dates', { text: '{"born":18151210}', schema })).rejects.toThrow('born: expected a date');
 });
