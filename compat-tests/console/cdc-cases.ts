@@ -11,6 +11,7 @@ import { fetchJars } from '../jvm';
 import { runOk } from '../process';
 import { type ConsoleBroker, overrides, startBroker, type Tab, temporaryFolder } from './browser';
 import type { Case } from './case';
+import { checkEdits, MEASURES } from './cdc-edits';
 
 const PIPELINES = ['json', 'avro'];
 const MOVED_WITHIN_MS = 120_000;
@@ -92,7 +93,7 @@ async function checkConnectors(tab: Tab, database: Postgres): Promise<void> {
   await tab.visit('connectors/json');
   await tab.sees(
     tab.rows('Tables'),
-    /^public\.people json\.public\.people [\d.< ]+ \d+ m?s .* connect-sink .* behind/,
+    /(?:^| )public\.people json\.public\.people [\d.< ]+ \d+ m?s .* connect-sink .* behind/,
   );
   await tab.sees('main', 'lsn', 'database.password hidden');
   assert.ok(!(await tab.page.content()).includes(database.address.password));
@@ -100,6 +101,32 @@ async function checkConnectors(tab: Tab, database: Postgres): Promise<void> {
   await tab.visit('connectors/sink');
   await tab.click('Resume');
   await tab.sees(tab.rows('Tables'), 'connect-sink up to date');
+}
+
+/** The edits have left the topic's first row with the values of the third. */
+async function checkSnapshot(tab: Tab, database: Postgres): Promise<void> {
+  const path = 'topics/json.public.measures/rows';
+  await tab.visit(path);
+  await tab.sees(tab.rows('Rows'), /^(?!.*2026-05-01).*1815-12-10/);
+  await tab.visit('connectors/json');
+  await tab.click('Snapshot again');
+  await tab.sees('dialog', 'json.public.measures');
+  await tab.fill('Type its name to confirm', 'json');
+  await tab.inspect('snapshot-again');
+  await tab.click('Snapshot again');
+  await tab.page.getByText('json will take a new snapshot').waitFor({ timeout: MOVED_WITHIN_MS });
+  await tab.click('Dismiss');
+  await tab.visit(path);
+  const isRestored = async (): Promise<boolean> => {
+    await tab.click('Refresh');
+    await tab.page.locator('.table.main').waitFor();
+    return /1\.00\s+0\.5\s+"2026-05-01"/.test((await tab.rows('Rows').allInnerTexts()).join(' '));
+  };
+  await waitUntil('the first row of the new snapshot', isRestored, {
+    timeoutMs: MOVED_WITHIN_MS,
+    intervalMs: 500,
+  });
+  await showsRows(tab, 'topics/json.public.people/rows', await rowsIn(database));
 }
 
 async function checkFailure(tab: Tab, broker: ConsoleBroker, database: Postgres): Promise<void> {
@@ -141,8 +168,9 @@ async function checkFailure(tab: Tab, broker: ConsoleBroker, database: Postgres)
 
 export const cdcCases: readonly Case[] = [
   {
-    name: 'Debezium: the rows equal the table, and the overview says why a connector has stopped',
+    name: 'Debezium: rows equal the table, edited events equal its own, and the overview says why a connector has stopped',
     isSlow: true,
+    timeoutMs: 600_000,
     programs: ['java', 'mvn', 'pg_virtualenv', 'psql'],
     async run({ defer, open }) {
       for (const suite of ['connect', 'apicurio-v2']) await fetchJars(suite);
@@ -160,10 +188,15 @@ export const cdcCases: readonly Case[] = [
       defer(() => worker.dispose());
       defer(() => database.stop());
       await database.run(`CREATE TABLE people (id int PRIMARY KEY, name text, balance numeric(8, 2), born date);
-          CREATE PUBLICATION dbz_publication FOR TABLE people;
+          ${MEASURES}
+          CREATE PUBLICATION dbz_publication FOR TABLE people, measures;
           INSERT INTO people VALUES (1, 'Ada', 12.50, '1815-12-10'), (2, 'Zoë "Z"', 11.10, '1991-12-23');`);
       await worker.start(restPort);
-      const source = (name: string) => ({ ...connector(name, database), 'slot.name': name });
+      const source = (name: string) => ({
+        ...connector(name, database),
+        'slot.name': name,
+        'table.include.list': 'public.people,public.measures',
+      });
       const withSchemas = {
         'key.converter.schemas.enable': 'true',
         'value.converter.schemas.enable': 'true',
@@ -178,7 +211,9 @@ export const cdcCases: readonly Case[] = [
       });
       const tab = await open(broker.url);
       await checkRows(tab, broker, database, registry);
+      for (const name of PIPELINES) await checkEdits(tab, `${name}.public.measures`);
       await checkConnectors(tab, database);
+      await checkSnapshot(tab, database);
       await checkFailure(tab, broker, database);
       await worker.kill();
       await tab.visit('connectors');

@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Kafka, logLevel } from 'kafkajs';
 import { Fleet } from '../../tests/support/fleet';
+import { waitUntil } from '../../tests/support/wait';
 import { type Tab, temporaryFolder } from './browser';
 import type { Case } from './case';
 import { producerOptions } from './shop';
+import { editorText } from './write-cases';
 
 const PRICE = { field: 'price', name: 'org.apache.kafka.connect.data.Decimal', parameters: { scale: '2' } };
 const WRAPPED = { schema: { fields: [PRICE] }, payload: { price: 'BFY=', lines: [{ sku: 'A7' }] } };
@@ -61,11 +63,12 @@ export const decodingCases: readonly Case[] = [
       assert.equal(await drag(tab, '.panel', -80), 80);
       await tab.inspect('folded');
       await tab.click('Edit and resend');
+      await tab.choose('Encoding of value', 'Text');
       assert.equal(
         await tab.page.getByLabel('Value', { exact: true }).last().inputValue(),
         JSON.stringify(WRAPPED),
       );
-      await tab.click('Cancel');
+      await tab.discard();
       await tab.click('Download records');
       await tab.choose('Format', 'CSV, decoded');
       const [name, content] = await download(tab, 'Download');
@@ -174,8 +177,7 @@ export const decodingCases: readonly Case[] = [
       await tab.fill('Key', '20000001');
       await tab.choose('Encoding of key', 'Long (64 bits)');
       await tab.choose('Encoding of value', 'Schema payments-value');
-      await tab.click('Fill in an example value');
-      await tab.counts(tab.page.getByText('Fill in an example'), 0);
+      await waitUntil('the example', async () => (await editorText(tab)).includes('currency'));
       await tab.inspect('example');
       await tab.click('Send');
       await tab.sees(tab.rows(), '20000001 0x0000000001312d01', 'currency');

@@ -173,7 +173,7 @@ export const recordCases: readonly Case[] = [
     },
   },
   {
-    name: 'records: binary numbers are decoded, a closed dialog keeps its draft, and its command writes the same record',
+    name: 'records: binary numbers are decoded, and the command of a record writes the same record',
     isSlow: true,
     seed: [{ topic: 'counts', keyBase64: 'AAAAKg==', value: '{"name":"M\\u00fcller"}' }],
     async run({ shop }) {
@@ -184,10 +184,6 @@ export const recordCases: readonly Case[] = [
       await tab.visit('topics/counts');
       await tab.click('Produce');
       await tab.fill('Value', `{"it's": 1,}`);
-      await tab.page.keyboard.press('Escape');
-      await tab.click('Discard');
-      await tab.counts(tab.page.locator('dialog'), 0);
-      await tab.click('Produce');
       await tab.sees('dialog', 'not valid JSON');
       await tab.click('Send');
       const command = await tab.page.locator('.toast code').textContent();

@@ -20,8 +20,10 @@ import { proxyCases } from './proxy-cases';
 import { recordCases } from './record-cases';
 import { screenCases } from './screen-cases';
 import { startClients, startShop } from './shop';
+import { writeCases } from './write-cases';
 
 const EXPECTED_PROBLEMS = {
+  'invalid-timestamp': 'an upload has a record that its topic rejects',
   'invalid-topic-exception': 'a case enters an invalid name',
   'message-too-large': 'the shop has a record rejected',
   'sasl-authentication-failed': 'a client logs in after its user was deleted',
@@ -36,6 +38,7 @@ async function main(): Promise<void> {
     ...screenCases,
     ...brokerCases,
     ...decodingCases,
+    ...writeCases,
     ...adminCases,
     ...connectionCases,
     ...proxyCases,
