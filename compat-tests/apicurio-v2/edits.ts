@@ -55,10 +55,8 @@ async function viaConsole({ adminPort }: Pipeline, topic: string, edit: Edit, is
   const client = new ConsoleClient(adminPort);
   const record = await client.call('record', { topic, partition: 0, offset: 0 });
   const inputOf = ({ base64, format, framing, schemaId, text }: Payload, side: string): PayloadInput => {
-    if (format === 'connect-json') {
-      const stored = atob(base64!);
-      return { text: edit(isNew ? JSON.stringify(JSON.parse(stored).payload) : stored), isConnectJson: true };
-    }
+    if (format === 'connect-json')
+      return { text: edit(text), isConnectJson: true, ...(!isNew && { original: { base64: base64! } }) };
     const schema = isNew ? { subject: `${topic}-${side}` } : { id: schemaId!, framing: framing! };
     return { text: edit(text), schema };
   };

@@ -31,6 +31,7 @@ export const mayBeEnvelope = (bytes: Buffer, at = 0, length = bytes.length): boo
 export class ConnectJson {
   /** Recent envelopes up to their payloads. Most of a record is its schema, which need not be parsed again. */
   #heads: { readonly bytes: Buffer; readonly schema: ConnectSchema | null }[] = [];
+  readonly #readable = converterOf(logicalValue);
   #latest: { readonly json: Buffer; readonly schema: ConnectSchema | undefined } | null = null;
 
   /** @param valuesMax  JSON with more values is not read. */
@@ -62,7 +63,7 @@ export class ConnectJson {
   }
 
   #json(node: JsonNode, schema: ConnectSchema | undefined): Buffer {
-    this.#latest = { json: Buffer.from(converted(node, schema, logicalValue)), schema };
+    this.#latest = { json: Buffer.from(this.#readable(node, schema)), schema };
     return this.#latest.json;
   }
 
@@ -97,33 +98,30 @@ export class ConnectJson {
   }
 }
 
-const fieldsByName = new WeakMap<object, ReadonlyMap<unknown, ConnectSchema>>();
-
 /**
- * The JSON with other text for the values of logical types. A record may have any JSON as its schema.
+ * Returns a function that gives JSON other text for the values of logical types. A record may have any JSON as its schema.
  *
  * @param convert  Gets each value whose schema has a name, unless it is null. It returns null to leave the value as it is.
  */
-export function converted(
-  node: JsonNode,
-  schema: ConnectSchema | null | undefined,
-  convert: (node: JsonNode, schema: ConnectSchema) => string | null,
-  depth = 0,
-): string {
-  if (depth > DEPTH_MAX) return jsonBytesOf(node).toString();
-  const logical = schema?.name === undefined || node.kind === 'null' ? null : convert(node, schema);
-  if (logical !== null) return logical;
-  if (node.kind === 'array' && schema?.items)
-    return `[${node.children.map((child) => converted(child, schema.items, convert, depth + 1))}]`;
-  if (node.kind !== 'object' || !Array.isArray(schema?.fields)) return jsonBytesOf(node).toString();
-  const fields =
-    fieldsByName.get(schema) ?? new Map(schema.fields.map((one: ConnectSchema | null) => [one?.field, one!]));
-  fieldsByName.set(schema, fields);
-  const members = membersOf(node).map(
-    ([name, value]) =>
-      `${jsonBytesOf(name)}:${converted(value, fields.get(textOf(name)), convert, depth + 1)}`,
-  );
-  return `{${members}}`;
+export function converterOf(convert: (node: JsonNode, schema: ConnectSchema) => string | null) {
+  const fieldsByName = new WeakMap<object, ReadonlyMap<unknown, ConnectSchema>>();
+  const converted = (node: JsonNode, schema: ConnectSchema | null | undefined, depth = 0): string => {
+    if (depth > DEPTH_MAX) return jsonBytesOf(node).toString();
+    const logical = schema?.name === undefined || node.kind === 'null' ? null : convert(node, schema);
+    if (logical !== null) return logical;
+    if (node.kind === 'array' && schema?.items)
+      return `[${node.children.map((child) => converted(child, schema.items, depth + 1))}]`;
+    if (node.kind !== 'object' || !Array.isArray(schema?.fields)) return jsonBytesOf(node).toString();
+    const fields =
+      fieldsByName.get(schema) ??
+      new Map(schema.fields.map((one: ConnectSchema | null) => [one?.field, one!]));
+    fieldsByName.set(schema, fields);
+    const members = membersOf(node).map(
+      ([name, value]) => `${jsonBytesOf(name)}:${converted(value, fields.get(textOf(name)), depth + 1)}`,
+    );
+    return `{${members}}`;
+  };
+  return converted;
 }
 
 /** Such as `Decimal` or `MicroTimestamp`. Empty for a type that is neither Connect's nor Debezium's. */

@@ -5,7 +5,7 @@ import { type JsonNode, jsonBytesOf } from '../../text/json-syntax';
 import type { ConnectSchema } from './connect-schema';
 import { parseOrNull, textOf } from './json-fields';
 import {
-  converted,
+  converterOf,
   INFINITIES,
   logicalTypeOf,
   logicalValue,
@@ -43,14 +43,14 @@ export function storedJson(
   let hasNumericDecimals = false;
   const stored = model && parseOrNull(model, valuesMax);
   if (stored)
-    converted(stored, schema, (node, inner) => {
+    converterOf((node, inner) => {
       const shown = logicalValue(node, inner);
       if (shown !== null) forms.set(idOf(inner, shown), `${jsonBytesOf(node)}`);
       hasNumericDecimals ||= node.kind === 'number' && logicalTypeOf(inner) === 'Decimal';
       return shown;
-    });
+    })(stored, schema);
   return Buffer.from(
-    converted(root, schema, (node, inner) => {
+    converterOf((node, inner) => {
       const type = logicalTypeOf(inner);
       const isDecimal = type === 'Decimal' || type === 'VariableScaleDecimal';
       if (!isDecimal && !TIME_TYPE.test(type)) return null;
@@ -60,7 +60,7 @@ export function storedJson(
         forms.get(idOf(inner, `${jsonBytesOf(node)}`)) ??
         (isDecimal ? storedDecimal(node, inner, hasNumericDecimals) : storedTime(node, inner))
       );
-    }),
+    })(root, schema),
   );
 }
 

@@ -3,7 +3,7 @@ import { findWithin, StepBudget } from './backtracking';
 import type { CharSet } from './char-set';
 import type { RegexNode } from './java-parser';
 
-const PREFERRED = [...'xX0aA1-_. '];
+const PREFERRED: readonly string[] = [...'xX0aA1-_. '];
 
 function characterIn(set: CharSet, spend: (steps: number) => void): string {
   const pattern = { root: { kind: 'set', set }, groupCount: 0, groupsByName: new Map() } as const;

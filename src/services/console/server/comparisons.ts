@@ -1,5 +1,15 @@
 /** How the text of a search term is compared with the bytes of a record. */
-import type { Operator, Term } from './query';
+import type { Pattern } from '../../../text/regex/re2';
+
+export type Operator = ':' | '~' | '>' | '>=' | '<' | '<=';
+
+export interface Comparison {
+  readonly operator: Operator;
+  readonly text: string;
+  /** A quoted `null` or number is only text. */
+  readonly isQuoted: boolean;
+  readonly pattern: Pattern | null;
+}
 
 const HEX = /^0x(?:[\da-f]{2})+$/i;
 export const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i;
@@ -61,7 +71,7 @@ export const holds = (operator: Operator, order: number): boolean =>
       ? operator[0] === '<'
       : order > 0 && operator[0] === '>';
 
-export const comparesNumbers = ({ isQuoted, operator, pattern, text }: Term): boolean =>
+export const comparesNumbers = ({ isQuoted, operator, pattern, text }: Comparison): boolean =>
   operator !== '~' && pattern === null && !isQuoted && NUMBER.test(text);
 
 /** What Kafka's integer and long serializers write for the text, and the bytes that the page shows as `0x…`. */

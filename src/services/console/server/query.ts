@@ -1,22 +1,15 @@
 /** The grammar of the search box. A query is data: nothing in it is run as code, and its regular expressions are RE2's. */
 import { compilePattern, type Pattern } from '../../../text/regex/re2';
 import { termsIn, type WrittenTerm } from '../../../text/search-syntax';
-import { NUMBER } from './comparisons';
+import { type Comparison, NUMBER, type Operator } from './comparisons';
 import { invalid } from './errors';
 import { contentOf } from './json-path';
 
-export type Operator = ':' | '~' | '>' | '>=' | '<' | '<=';
-
-export interface Term {
+export interface Term extends Comparison {
   readonly isNegated: boolean;
   readonly field: WrittenTerm['field'];
   /** Into the JSON of a key or value, or the name of a header. */
   readonly path: readonly string[];
-  readonly operator: Operator;
-  readonly text: string;
-  /** A quoted `null` or number is only text. */
-  readonly isQuoted: boolean;
-  readonly pattern: Pattern | null;
 }
 
 const QUERY_LENGTH_MAX = 4_096;

@@ -1,5 +1,5 @@
 /**
- * The page shows local times, so it reads typed ones as local too. The broker, and whoever opens a shared URL, may be in
+ * The page shows local times, so it reads typed ones as local too. The broker, and a user who opens a shared URL, may be in
  * another time zone and on another day, so both get the time with its date and its offset from UTC.
  */
 import { termsIn } from '../../../../text/search-syntax';

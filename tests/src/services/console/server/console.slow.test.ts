@@ -442,7 +442,7 @@ describe('a broker without security', () => {
     });
     await register('cdc-value', { schema: JSON.stringify(envelope) });
     await api.call('topic/create', { topic: 'cdc' });
-    const after = { day: 1, price: '12.50', rate: { scale: 3, value: '\u0004\u00d2' } };
+    const after = { day: '1970-01-02', price: '12.50', rate: 1.234 };
     const text = JSON.stringify({ before: null, after, source: { table: 'orders' }, op: 'c' });
     await api.call('produce', {
       topic: 'cdc',
@@ -450,7 +450,9 @@ describe('a broker without security', () => {
       value: { text, schema: { subject: 'cdc-value' } },
       headers: [],
     });
-    const { change } = await api.call('record', { topic: 'cdc', partition: 0, offset: 0 });
+    const { change, value } = await api.call('record', { topic: 'cdc', partition: 0, offset: 0 });
+    // Day 1, the unscaled 1250, and 1234 with the scale 3.
+    expect(Buffer.from(value!.base64!, 'base64').toString('hex')).toContain('02020404e2060404d2');
     expect(change!.fields.map((field) => field.after)).toEqual(['"1970-01-02"', '"12.50"', '1.234']);
     expect(await found({ query: 'value.after.price:12.5', topics: ['cdc'] })).toEqual(['k']);
   });

@@ -40,7 +40,7 @@ test.each<[string, Record<string, string>, object, RegExp]>([
     'small',
     { 'max.message.bytes': '500' },
     { value: 'x'.repeat(500) },
-    /^line 18: .*alter small --set max\.message\.bytes=571 /,
+    /^line 18: .*alter small --set max\.message\.bytes=571$/,
   ],
 ])(
   'a record that the topic %s would reject stops an upload before it begins',
