@@ -131,6 +131,7 @@ export class ClusterServices {
       transfers: this.#transfers,
       clock: host.monotonic,
       balanceIntervalMs: balanceIntervalMs(config),
+      presentMs: (nodeId) => this.#sessions.presentMs(nodeId),
     });
     this.reassignmentReporter = new ReassignmentReporter({
       fitness,

@@ -14,6 +14,8 @@ export interface SuccessionOptions {
   readonly clock: MonotonicClock;
   /** `leader.imbalance.check.interval.seconds`; null: no rebalancing (`auto.leader.rebalance.enable`). */
   readonly balanceIntervalMs: number | null;
+  /** How long this broker has been in contact with `nodeId` without a break. */
+  readonly presentMs: (nodeId: number) => number;
 }
 
 const TRANSFER_TIMEOUT_MS = 1_000;
@@ -25,6 +27,11 @@ const STOP_CHECK_MS = 25;
 /** A successor with a slow disk may lose every election, so a fit leader doubles its pause after each one that is lost. */
 const PAUSE_MS_MIN = 4_000;
 const PAUSE_MS_MAX = 60_000;
+/**
+ * Clients pause if a broker leads again soon after its return: librdkafka backs off from it for up to 10 s, and franz-go
+ * keeps its broken connections for up to a minute. So the broker waits for this share of the interval, a minute by default.
+ */
+const RETURN_DELAY_SHARE = 0.2;
 
 export class Succession {
   readonly #options: SuccessionOptions;
@@ -109,11 +116,12 @@ export class Succession {
   }
 
   #planBalance(balanceIntervalMs: number): void {
-    const { clock, nodeId, registry } = this.#options;
+    const { clock, nodeId, presentMs, registry } = this.#options;
     this.#balanceTimer = clock.after(balanceIntervalMs, () => {
       for (const replica of registry.all()) {
         const preferred = replica.replicas[0]!;
-        if (replica.isLeader && preferred !== nodeId)
+        if (!replica.isLeader || preferred === nodeId) continue;
+        if (presentMs(preferred) >= RETURN_DELAY_SHARE * balanceIntervalMs)
           this.move(replica, preferred, balanceIntervalMs, () => {});
       }
       this.#planBalance(balanceIntervalMs);

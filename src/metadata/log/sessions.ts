@@ -23,6 +23,7 @@ export class BrokerSessions {
   readonly #options: BrokerSessionsOptions;
   readonly #timers = new Map<number, Timer>();
   readonly #lostAtMs = new Map<number, number>();
+  readonly #foundAtMs = new Map<number, number>();
 
   constructor(options: BrokerSessionsOptions) {
     this.#options = options;
@@ -39,18 +40,26 @@ export class BrokerSessions {
     return lostAtMs === undefined ? 0 : this.#options.clock.nowMs() - lostAtMs;
   }
 
+  /** How long this broker has been in contact with `nodeId` without a break; 0 while out of contact. */
+  presentMs(nodeId: number): number {
+    const foundAtMs = this.#foundAtMs.get(nodeId);
+    return foundAtMs === undefined ? 0 : this.#options.clock.nowMs() - foundAtMs;
+  }
+
   /** Clients should no longer be sent to that broker, though its session may not have ended. */
   isGone(nodeId: number): boolean {
     return this.awayMs(nodeId) >= GONE_AFTER_MS;
   }
 
   onPeerUp({ nodeId }: PeerIdentity): void {
+    this.#foundAtMs.set(nodeId, this.#options.clock.nowMs());
     this.#lostAtMs.delete(nodeId);
     this.#timers.get(nodeId)?.cancel();
     this.#timers.delete(nodeId);
   }
 
   onPeerDown({ nodeId }: PeerIdentity): void {
+    this.#foundAtMs.delete(nodeId);
     if (this.#timers.has(nodeId)) return;
     const { clock, sessionTimeoutMs } = this.#options;
     if (!this.#lostAtMs.has(nodeId)) this.#lostAtMs.set(nodeId, clock.nowMs());

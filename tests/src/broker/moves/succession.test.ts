@@ -62,6 +62,7 @@ function started(
     },
     clock,
     balanceIntervalMs,
+    presentMs: elapsedMs,
   });
   return { cluster, disks, elapsedMs, replica, requests, scheduler, succession, transfers };
 }
