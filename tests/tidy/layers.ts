@@ -484,6 +484,8 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:zlib': ['protocol/batch/'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
   'node:net': worldFiles.network,
+  'node:util': ['src/text/encoding.ts'],
+  'diff/lib/diff/array.js': ['src/text/line-diff.ts'],
   'crc-32': ['protocol/batch/', 'src/old-formats/'],
   'crc-32/crc32c': ['protocol/batch/'],
   '@node-rs/crc32': ['protocol/batch/'],

@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { DEPTH_MAX } from '../../schema/budget';
 import { bufferOf } from '../../schema/record-tasks';
+import { Utf8Stream } from '../../text/encoding';
 import { measureJson } from '../../text/json-size';
 import { RegistryError, RegistryErrorCode } from './state/errors';
 
@@ -28,12 +29,11 @@ function checkSize(body: Buffer): void {
 
 /** Windows tools write a byte order mark, and some of them UTF-16. Confluent reads both. */
 function asUtf8(bytes: Buffer): Buffer {
-  if (bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf) return bytes.subarray(3);
-  const mark = bytes.length >= 2 && bytes.length % 2 === 0 ? bytes.readUInt16BE() : 0;
-  if (mark !== 0xfffe && mark !== 0xfeff) return bytes;
-  const text = (mark === 0xfffe ? bytes : Buffer.from(bytes).swap16()).toString('utf16le', 2);
-  if (/\p{Surrogate}/u.test(text)) throw badRequest('is not valid UTF-16');
-  return Buffer.from(text);
+  try {
+    return new Utf8Stream(true).add(bytes, true);
+  } catch {
+    throw badRequest('is not valid UTF-16');
+  }
 }
 
 /** Empty JSON is null. @throws RegistryError */
