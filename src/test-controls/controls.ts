@@ -154,8 +154,7 @@ export class TestControls implements Controlled {
 
   /** See `Controlled`. */
   handlers(real: readonly Handler[]): readonly Handler[] {
-    const { inheritedSettings } = this.#clients.watch;
-    const recorded = real.map((handler) => this.#recorder.handler(inheritedSettings.handler(handler)));
+    const recorded = real.map((handler) => this.#recorder.handler(handler));
     return faultyHandlers(recorded, {
       faults: this.#faults,
       clock: this.#host.monotonic,

@@ -77,10 +77,9 @@ export class Rewind {
 
   /** Call when the brokers run on the new data, before they serve clients. */
   async prepare(): Promise<void> {
-    const { inheritedSettings, keptTopics, links, stalePositions } = this.watch;
+    const { keptTopics, links, stalePositions } = this.watch;
     stalePositions.clear();
     keptTopics.ids.clear();
-    inheritedSettings.clear();
     for (const link of links.live()) link.readings.clear();
     if (this.topics.length === 0) return;
     if (!this.operations.hasWholeCluster)
@@ -156,10 +155,6 @@ export class Rewind {
       await operations.createTopic({ ...old, configs: configs ?? new Map() });
       watch.keptTopics.ids.add(id);
       if (configs === undefined) this.warnings.push(...lostSettings(old));
-      else if (configs.size > 0 && !watch.clears && watch.setup.hasUnknownOwner(old, this.#groups))
-        watch.inheritedSettings.configs.set(id, configs);
-      else if (configs.size > 0 && !watch.clears && watch.setup.isUnmarkedFirst(old))
-        watch.inheritedSettings.keep(old, configs);
     }
     const topic = find()!;
     if (topic.id !== id || topic.partitions.length < partitions.length)

@@ -3,7 +3,7 @@
  * test that created it. The brokers start in a setup, and a test begins with `begin-test`. Until that is first used,
  * each `reset` or `restore` begins one. A setup declares its topics until it is released and its clients have stopped.
  *
- * Suites depend on every detail of this, so it changes only to correct a wrong result. See docs/guides/test-isolation.md.
+ * See docs/guides/test-isolation.md.
  */
 import type { MetadataImage, TopicImage } from '../../metadata/types';
 import type { ClientActivity } from '../../telemetry/client-activity';
@@ -34,8 +34,6 @@ export class Setup {
   #name = '';
   /** The topics of other setups that a client has tried to create during this one. */
   readonly #requested = new Set<string>();
-  /** The topics that have existed ever since the first reset; null before it. */
-  #firstIds: ReadonlySet<string> | null = null;
   #isOpen = true;
   #isExplicit = false;
   #marksTests = false;
@@ -197,24 +195,11 @@ export class Setup {
   beforeReset(hasFailed: boolean): void {
     this.#isAfterFailure = hasFailed;
     this.#declarations = this.#declarations.filter((one) => !this.#hasEnded(one));
-    this.#firstIds ??= new Set(this.operations.metadata.image.topicsById.keys());
     if (hasFailed || !this.#marksTests) this.#test++;
   }
 
   afterReset(): void {
-    const { image } = this.operations.metadata;
-    this.#afterLastReset = image;
-    this.#firstIds = new Set([...(this.#firstIds ?? [])].filter((id) => image.topicsById.has(id)));
-  }
-
-  /** Whether a topic is neither declared nor as old as the first reset, so that it may be a test's or the application's. */
-  hasUnknownOwner(topic: TopicImage, groups: readonly LiveGroup[]): boolean {
-    return this.#firstIds?.has(topic.id) === false && this.settingsOf(topic, groups) === undefined;
-  }
-
-  /** Whether a topic keeps its settings only because it is as old as the first reset, and no setup is marked. */
-  isUnmarkedFirst({ id, name }: TopicImage): boolean {
-    return !this.#isExplicit && this.#firstIds?.has(id) === true && !this.#initial!.topicsByName.has(name);
+    this.#afterLastReset = this.operations.metadata.image;
   }
 
   /**

@@ -29,7 +29,6 @@ import type { TopicImage } from '../../metadata/types';
 import { isControlRequest, SEED_CLIENT_ID } from '../common/control-client';
 import { Key } from './api-keys';
 import { Consumers, type MemberRequest } from './consumers';
-import { InheritedSettings } from './inherited-settings';
 import { KeptTopics } from './kept-topics';
 import { LateStarts } from './late-starts';
 import { type Link, Links } from './links';
@@ -58,7 +57,6 @@ export class ClientWatch {
   readonly consumers: Consumers;
   readonly lateStarts: LateStarts;
   readonly keptTopics: KeptTopics;
-  readonly inheritedSettings: InheritedSettings;
   readonly stalePositions = new StalePositions(() => this.links.nowMs());
   readonly topicIds = new TopicIds();
   /** By id: topics as they were before the first request that could alter them. */
@@ -76,7 +74,6 @@ export class ClientWatch {
     this.links = new Links(nowMs);
     this.members = new Members(this.links);
     this.keptTopics = new KeptTopics(operations, this.topicIds);
-    this.inheritedSettings = new InheritedSettings(operations, this.keptTopics, warn);
     this.setup = new Setup(operations, (name) => this.consumers.hasAnyOf(name));
     this.consumers = new Consumers(this.setup, this.links, operations, clears, warn);
     this.lateStarts = new LateStarts(operations);

@@ -264,20 +264,6 @@ describe.each([true, false])('a warning names end-setup unless a setup is marked
       for (const memberId of ['new', 'newer']) await heartbeat(site.connect(memberId), { memberId });
       await expectWarning(site, 'has run since before the last reset');
     }));
-
-  test('for settings from before the first reset that reject a record', () =>
-    onSite(false, async (site) => {
-      await site.set({ type: ResourceType.topic, name: 'orders' }, 'cleanup.policy', 'compact');
-      await heartbeat(site.connect());
-      if (isMarked) await site.controls.endSetup();
-      for (let round = 0; round < 2; round++) {
-        await site.controls.reset();
-        await expect(site.controls.sendRecord({ topic: 'orders', value: 'a' })).rejects.toThrow(
-          'INVALID_RECORD',
-        );
-      }
-      await expectWarning(site, 'Topic orders has rejected a record');
-    }));
 });
 
 test('a topic that a later setup deletes is no longer declared', () =>
