@@ -19,7 +19,7 @@
 # so that a change fails only for its own faults. Other steps use $SEED, or $FIRST_SEED if they count upwards: it begins
 # a block of 10,000 seeds that is new each night.
 
-# The gate upgrades from this commit, and a nightly job from all earlier releases.
+# The gate tests a rolling upgrade from this commit, and a nightly job a full stop of all earlier releases.
 last_release=ca564bdb
 
 step setup programs 600 one '.ci/programs'
@@ -42,7 +42,7 @@ overlap configs first-steps
 
 job slow-tests
 step gate test-slow 1800 jest "npm run -s test:slow -- --testPathIgnorePatterns '$of_programs|$longest|$worst'"
-step gate first-steps 300 suites 'npm run -s compat -- tutorials first-steps'
+step gate first-steps 300 suites 'npm run -s compat -- tutorials first-steps && npm run -s compat -- last-release names'
 
 # The clients and the differential test mostly wait, so they run beside steps whose results do not depend on timing.
 job clients-and-simulations
@@ -181,7 +181,7 @@ step nightly/packages testkit-go 900 suites 'npm run -s compat -- testkit-go'
 step nightly/packages runtimes 900 suites 'npm run -s compat -- platforms bun deno'
 step nightly/packages package-managers 900 suites 'npm run -s compat -- platforms npm pnpm yarn git-url'
 step release librdkafka-security 3600 suites 'npm run -s compat -- suites librdkafka-{acls,tls,plain,scram,oidc,unsecured-tokens}'
-step release earlier-tests-all 10800 suites 'npm run -s compat -- earlier-tests --release all'
+step nightly/upgrades last-release-pages 3600 suites '.ci/servers && eval "$(compat-tests/containers/engine.sh --for-compose)" && npm run -s compat -- last-release'
 step nightly/upgrades upgrade-all 2700 suites "npm run -s chaos -- upgrade --except $last_release"
 step nightly/faults chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
 place chaos-storage-more

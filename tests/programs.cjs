@@ -376,10 +376,11 @@ const COMMANDS = {
         'Spring Cloud Stream, Quarkus and FastStream tests in random order, beside tests that fail and leak clients',
     },
     'testkit-go': { file: 'compat-tests/testkit-go/run.ts', build: true, about: 'the Go example' },
-    'earlier-tests': {
-      file: 'compat-tests/earlier-tests/run.ts',
+    'last-release': {
+      file: 'compat-tests/last-release/run.ts',
       build: true,
-      about: "the unchanged tests and examples of earlier releases, against today's build",
+      takesNames: true,
+      about: "the documented names, tutorials and examples of the last release, against today's build",
     },
     'kafka-tests': {
       file: 'compat-tests/kafka-tests/run.ts',

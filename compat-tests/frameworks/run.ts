@@ -12,7 +12,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FAST_JVM, GROUP_FOLDER } from '../../src/testkits/java/build';
 import { readOptions } from '../../tests/support/options';
-import { resultsOfJest } from '../earlier-tests/results';
 import { writeExamples } from '../examples';
 import { junitResults } from '../junit-results';
 import { includeLog, recordKitLogs } from '../problems';
@@ -22,6 +21,7 @@ import type { Report } from '../report';
 import { runSuites } from '../runner';
 import { cacheFolder, type Suite, sourceFolder } from '../suite';
 import { unpackKit } from '../testkit-java/kit';
+import { resultsOfJest } from './jest-results';
 import { PYTHON_KIT } from './python-kit';
 
 const NAME = 'frameworks';

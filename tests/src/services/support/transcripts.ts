@@ -1,6 +1,6 @@
 /** Transcripts of HTTP requests, in the format of support/datadriven.ts. `UPDATE=1` rewrites the responses. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join } from 'node:path';
 import { runTranscript } from '../../../support/datadriven';
 
 /** From `METHOD target [name: value]... body`. A method in lower case is a command of the test. */
@@ -28,12 +28,11 @@ function parse(line: string): Request {
   };
 }
 
-/** One test for each file in `ownFolder`, named by its first line. `TRANSCRIPTS_ROOT` names another checkout to take them from. */
+/** One test for each file in `folder`, named by its first line. */
 export function testRequests(
-  ownFolder: string,
+  folder: string,
   begin: () => Promise<(request: Request) => Promise<string>>,
 ): void {
-  const folder = resolve(process.env.TRANSCRIPTS_ROOT ?? '.', relative('.', ownFolder));
   for (const name of readdirSync(folder)) {
     const text = readFileSync(join(folder, name), 'utf8');
     test(`${name}: ${text.slice(2, text.indexOf('\n'))}`, async () => {
