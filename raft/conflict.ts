@@ -32,7 +32,7 @@ export function isOtherHistory<E extends Entry>(
   termIds: TermIds,
 ): boolean {
   const committed = Math.min(index, knownCommitIndex(log));
-  // Earlier releases send no ids. A snapshot that ends within `commitIndex` replaces nothing.
+  // A log may have no ids. A snapshot that ends within `commitIndex` replaces nothing.
   const committedTerm = index <= log.commitIndex ? term : (log.termAt(committed) ?? term);
   if (committed === index ? term !== committedTerm : term < committedTerm) return true;
   if (differ(termIdAt(log.termIds, committed), termIdAt(termIds, committed))) return true;

@@ -62,7 +62,7 @@ export class RebuildEndedError extends Error {
   readonly code = 'REBUILD_ENDED';
 }
 
-/** The directory was written by a newer program. */
+/** The directory has a format that this program does not know, such as that of a newer release. */
 export class NewerFormatError extends Error {
   override readonly name = 'NewerFormatError';
   readonly code = 'NEWER_FORMAT';
@@ -75,23 +75,6 @@ export class NewerFormatError extends Error {
     super(
       `${file} has format version ${version}, this program supports versions up to ${versionKnown}: ` +
         'start the version that wrote it, or a newer one',
-    );
-  }
-}
-
-/** The journal was written by a program older than release 0.1.0, which was never released. */
-export class OlderFormatError extends Error {
-  override readonly name = 'OlderFormatError';
-  readonly code = 'OLDER_FORMAT';
-
-  constructor(
-    readonly file: string,
-    readonly version: number,
-    readonly versionKnown: number,
-  ) {
-    super(
-      `${file} has format version ${version}, this program supports version ${versionKnown} and later: ` +
-        'start release 0.1.0 with this directory and stop it again, which converts it',
     );
   }
 }

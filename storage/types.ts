@@ -214,7 +214,7 @@ export interface SavedAt {
   readonly bytes: Buffer;
   /** The same bytes in pieces. A checkpoint uses these if they are present, and writes only the new ones. */
   readonly chunks?: readonly Chunk[];
-  /** The state is known to agree with the log. Releases up to 0.4.0 drop this mark with their first manifest. */
+  /** The state is known to agree with the log. */
   readonly isChecked?: boolean;
   /** Only a checked state has one. */
   readonly awaited?: AwaitedState | undefined;

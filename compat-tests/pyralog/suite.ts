@@ -119,7 +119,7 @@ async function records(cli: Cli, { report }: SuiteContext): Promise<void> {
 
 interface GroupDescription {
   readonly state: string;
-  readonly places: readonly { readonly committed: number; readonly lag: number }[];
+  readonly partitions: readonly { readonly committed: number; readonly lag: number }[];
 }
 
 async function groups(cli: Cli, { report }: SuiteContext): Promise<void> {
@@ -136,7 +136,7 @@ async function groups(cli: Cli, { report }: SuiteContext): Promise<void> {
     const [described] = await cli.json<GroupDescription[]>('group', 'describe', name);
     assert.equal(described!.state, 'Empty');
     assert.equal(
-      described!.places.reduce((sum, { lag }) => sum + lag, 0),
+      described!.partitions.reduce((sum, { lag }) => sum + lag, 0),
       3,
     );
     assert.equal(await cli.deletes(['group', 'delete', name], '2 offsets'), `${name} deleted\n`);

@@ -244,7 +244,7 @@ const names = namesByType(groupRecords);
 
 /**
  * The only version of an offset with an expiry time. It has no field for the topic id, so a known one follows the body,
- * where Kafka and earlier releases ignore it.
+ * where Kafka ignores it.
  */
 const EXPIRING_OFFSET_VERSION = 1;
 const VERSION_BYTES = 2;

@@ -26,7 +26,6 @@ export interface AvailabilityOptions {
 /** Lists the faults of the receiver's replicas, for health checks and metrics. */
 const faultsCall = peerCall({
   name: 'partition.faults',
-  since: '0.2.0',
   request: noBody,
   response: json<readonly (readonly [key: string, fault: ReplicaFault])[]>(),
 });
@@ -51,7 +50,7 @@ export class Availability {
     });
   }
 
-  /** Fetches the faults of the other brokers. One that does not respond, or runs an older release, has none. */
+  /** Fetches the faults of the other brokers. One that does not respond has none. */
   refresh(done: () => void): void {
     const { peers } = this.#options;
     const heard = [...(peers?.peers() ?? [])].filter(({ isHeard }) => isHeard);

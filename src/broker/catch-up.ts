@@ -100,7 +100,7 @@ export class CatchUp {
     if (leaderId < 0 || !inSyncReplicas.includes(config.nodeId)) return false;
     // A full disk still serves reads and deletions, and whether clients should avoid it is a matter of fitness.
     if (replica.fault !== null && replica.fault !== 'disk-full') return false;
-    // A leader of release 0.3.0 or earlier counts every connected replica as in sync at first, so the offsets are compared too.
+    // An in-sync replica may still lag, so the offsets are compared too.
     return targetOffset >= 0 && replica.highWatermark >= targetOffset;
   }
 

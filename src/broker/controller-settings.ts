@@ -23,7 +23,6 @@ const TOPIC_COUNTS: readonly string[] = ['num.partitions', 'default.replication.
 /** Returns the settings of the receiver's file that apply to all brokers while it is the controller. */
 const settingsCall = peerCall({
   name: 'controller.settings',
-  since: '0.4.0',
   request: noBody,
   response: json<Readonly<Record<string, string | undefined>>>(),
 });
@@ -84,7 +83,7 @@ export class ControllerSettings {
           KEYS.flatMap((key) => (this.#overrides(key, settings[key]) ? [[key, settings[key]]] : [])),
         );
         if (JSON.stringify([...this.#values]) !== before) onChanged();
-      } else if (!error.isUnsupported) this.#sourceId = -1;
+      } else this.#sourceId = -1;
       done();
     });
   }

@@ -62,7 +62,6 @@ const ADD_PARTITIONS_VERSION = 5;
 /** Carries WriteTxnMarkers from a transaction coordinator to the leader of a partition. */
 export const writeMarkersCall = peerCall({
   name: 'transaction.write-markers',
-  since: '0.1.0',
   request: json<AddressedMarkers>(),
   response: json<InputOf<typeof WriteTxnMarkersResponse> | null>(),
 });
@@ -70,7 +69,6 @@ export const writeMarkersCall = peerCall({
 /** Carries AddPartitionsToTxn from the leader of a partition to a transaction coordinator. */
 const addPartitionsCall = peerCall({
   name: 'transaction.add-partitions',
-  since: '0.1.0',
   request: json<AddPartitionsToTxnRequest>(),
   response: json<InputOf<typeof AddPartitionsToTxnResponse> | null>(),
 });

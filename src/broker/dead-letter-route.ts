@@ -40,7 +40,6 @@ const errorCodeCodec: Codec<ErrorCode> = {
 /** Appends a share group's dead letters to a partition that the receiver leads. */
 export const deadLettersCall = peerCall({
   name: 'share-dead-letters',
-  since: '0.2.0',
   request: appendCodec,
   response: errorCodeCodec,
 });

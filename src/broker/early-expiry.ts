@@ -62,7 +62,6 @@ const countCodec: Codec<number> = {
 /** Expires idle producers in the partitions that the sender replicates, and returns their number. */
 export const expireProducersCall = peerCall({
   name: 'memory.expire-producers',
-  since: '0.3.0',
   request: noBody,
   response: countCodec,
 });
@@ -70,7 +69,6 @@ export const expireProducersCall = peerCall({
 /** Expires idle transactional ids in the partitions that the sender replicates, and returns their number. */
 const expireTransactionsCall = peerCall({
   name: 'memory.expire-transactions',
-  since: '0.3.0',
   request: noBody,
   response: countCodec,
 });

@@ -3,7 +3,7 @@
  *
  * - The end offset.
  * - null if the partition has no leader or its leader does not respond. That may change, so the caller can wait.
- * - `UNKNOWN_END_OFFSET` if the leader cannot tell. Waiting would not help, so the caller proceeds without a limit.
+ * - -1 if the leader cannot tell. Waiting would not help, so the caller proceeds without a limit.
  */
 
 import { inOrder } from '../base/in-order';
@@ -18,14 +18,11 @@ type Queries = Parameters<BrokerServices['epochEndOffsets']>[0];
 /** Returns the end offsets of leader epochs, for partitions that the receiver leads. */
 const epochEndOffsetsCall = peerCall({
   name: 'epoch-end-offsets',
-  since: '0.4.0',
   request: json<Queries>(),
   response: json<readonly (number | null)[]>(),
 });
 
 const TIMEOUT_MS = 2_000;
-/** What `endOffsetForEpoch` returns for an unknown epoch. It also stands for a leader of a release without this call. */
-const UNKNOWN_END_OFFSET = -1;
 
 /** @param peers  null for a single broker. */
 export function epochEndOffsets(
@@ -50,9 +47,8 @@ export function epochEndOffsets(
       (leaderId, next: (result: null) => void) => {
         const positions = [...leaderIds.keys()].filter((at) => leaderIds[at] === leaderId);
         const own = positions.map((at) => queries[at]!);
-        epochEndOffsetsCall.send(peers, leaderId, own, TIMEOUT_MS, (error, found) => {
-          for (const [index, at] of positions.entries())
-            ends[at] = error?.isUnsupported ? UNKNOWN_END_OFFSET : (found?.[index] ?? null);
+        epochEndOffsetsCall.send(peers, leaderId, own, TIMEOUT_MS, (_error, found) => {
+          for (const [index, at] of positions.entries()) ends[at] = found?.[index] ?? null;
           next(null);
         });
       },

@@ -12,7 +12,6 @@ import type { Logger } from '../telemetry/logger';
 /** Announces the generation of the sender's directory. Returns the generation that a rollback has lost, or null. */
 const announceCall = peerCall({
   name: 'generation.announce',
-  since: '0.2.0',
   request: json<Announcement>(),
   response: json<number | null>(),
 });

@@ -32,7 +32,6 @@ export interface HangingTransactionsOptions {
 /** Asks a transaction coordinator for the partitions of some producers' unfinished transactions. */
 const knownCall = peerCall({
   name: 'transaction.known',
-  since: '0.6.0',
   request: json<readonly number[]>(),
   response: json<KnownTransactions>(),
 });

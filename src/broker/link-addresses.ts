@@ -35,8 +35,8 @@ function atInterBrokerListener(
   const [own] = [listenerName, interBrokerListenerName].flatMap((name) =>
     listeners.filter((one) => one.name === name && one.securityProtocol === securityProtocol),
   );
-  // Releases before 0.5.0 used the settings of the controller listener here, so their files may have no others that work.
-  const fallback: Address[] = fitsLinks ? [{ host, port, isForOlderPeer: listeners.length === 0 }] : [];
+  // The settings of the controller listener may be the only ones in this node's file that work there.
+  const fallback: Address[] = fitsLinks ? [{ host, port, needsSharedSettings: listeners.length === 0 }] : [];
   if (own === undefined) return fallback;
   const isInterBroker = own.name === interBrokerListenerName && security.logins.interBroker !== null;
   // A controller does not send the metadata log over a weaker listener than its own.

@@ -12,7 +12,6 @@ type Process = Pick<PeerIdentity, 'bootId' | 'nodeId'>;
 /** Lists the processes that the receiver has met, if it is a voter. */
 const admittedCall = peerCall({
   name: 'link.admitted',
-  since: '0.5.0',
   request: noBody,
   response: json<readonly Process[]>(),
 });

@@ -7,8 +7,8 @@ import type { WriteTxnMarkersRequest } from '../../protocol';
 import type { Metadata } from '../metadata/types';
 
 export interface AddressedMarkers extends WriteTxnMarkersRequest {
-  /** By topic-partition. Releases up to 0.5.0 neither send nor check it. */
-  readonly leaderEpochs?: Readonly<Record<string, number>>;
+  /** By topic-partition. */
+  readonly leaderEpochs: Readonly<Record<string, number>>;
 }
 
 type Leaders = Pick<Metadata, 'image' | 'leadership'>;
@@ -35,7 +35,7 @@ export function withoutLateMarkers(
   metadata: Leaders,
 ): WriteTxnMarkersRequest {
   const isCurrent = (name: string, index: number): boolean => {
-    const sentEpoch = leaderEpochs?.[`${name}-${index}`];
+    const sentEpoch = leaderEpochs[`${name}-${index}`];
     return sentEpoch === undefined || leaderEpochOf(metadata, name, index) <= sentEpoch;
   };
   return {

@@ -18,7 +18,6 @@ export interface RemoteEndsOptions {
 /** Returns the high watermarks of partitions that the receiver leads. */
 const highWatermarksCall = peerCall({
   name: 'high-watermarks',
-  since: '0.1.0 (8038d06)',
   request: json<readonly Name[]>(),
   response: json<readonly number[]>(),
 });

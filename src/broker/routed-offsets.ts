@@ -23,7 +23,6 @@ type Fetch = Pick<FetchOffsets, 'groupId' | 'topics'>;
 /** Commits offsets without membership, for a group that the receiver coordinates. */
 const commitCall = peerCall({
   name: 'offsets.commit',
-  since: '0.4.0',
   request: json<Commit>(),
   response: json<CommittedOffsets>(),
 });
@@ -31,7 +30,6 @@ const commitCall = peerCall({
 /** Returns committed offsets of a group that the receiver coordinates. */
 const fetchCall = peerCall({
   name: 'offsets.fetch',
-  since: '0.4.0',
   request: json<Fetch>(),
   response: json<FetchedOffsets>(),
 });

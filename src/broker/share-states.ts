@@ -30,7 +30,6 @@ export interface RoutedShareStatesOptions {
 /** Reads or changes the state of a share partition at its coordinator. */
 const shareStateCall = peerCall({
   name: 'share-state',
-  since: '0.1.0 (8038d06)',
   request: json<PendingRequest<StateCall>>(),
   response: json<StateResult<StateCall>>(),
 });

@@ -5,7 +5,6 @@
 import { json, noBody, peerCall } from '../cluster/peer-message';
 import type { MonotonicClock } from '../host/host';
 import { faultTexts } from '../metadata/availability';
-import { servesMoves } from '../metadata/features';
 import type { BrokerMetadata } from '../metadata/log/metadata';
 import {
   alwaysNeeds,
@@ -34,7 +33,6 @@ type LedGroups = readonly (readonly [key: string, state: GroupState])[];
 /** Lists the voters of the partitions that the receiver leads, and which of them have caught up. */
 const votersCall = peerCall({
   name: 'partition.voters',
-  since: '0.4.0',
   request: noBody,
   response: json<LedGroups>(),
 });
@@ -44,8 +42,8 @@ const CATCH_UP_MS = 1_000;
 const POLL_MS = 50;
 const REQUEST_TIMEOUT_MS = 3_000;
 
-/** By node id, for the nodes that have responded. null for a node of an older release. */
-type Responses = ReadonlyMap<number, ReadonlyMap<string, GroupState> | null>;
+/** By node id, for the nodes that have responded. */
+type Responses = ReadonlyMap<number, ReadonlyMap<string, GroupState>>;
 
 export class StopCheck {
   readonly #options: StopCheckOptions;
@@ -85,12 +83,11 @@ export class StopCheck {
   #surveyLeaders(done: (responses: Responses) => void): void {
     const { config, peers } = this.#options;
     const heard = [...(peers?.peers() ?? [])].filter(({ isHeard }) => isHeard);
-    const responses = new Map<number, ReadonlyMap<string, GroupState> | null>();
+    const responses = new Map<number, ReadonlyMap<string, GroupState>>();
     let missing = heard.length + 1;
     for (const { identity } of heard) {
       votersCall.send(peers!, identity.nodeId, null, REQUEST_TIMEOUT_MS, (error, groups) => {
-        if (error === null || error.isUnsupported)
-          responses.set(identity.nodeId, error === null ? new Map(groups) : null);
+        if (error === null) responses.set(identity.nodeId, new Map(groups));
         if (--missing === 0) done(responses);
       });
     }
@@ -140,7 +137,7 @@ export class StopCheck {
     const quorumObstacle = obstacleOf(controllers, stop);
     const endsQuorum = alwaysNeeds(nodeId, voterIds, 1, false);
     if (quorumObstacle !== null) yield { ...ofQuorum, message: quorumObstacle, isUnavoidable: endsQuorum };
-    const hasPermits = !endsQuorum && servesMoves(image.features);
+    const hasPermits = !endsQuorum;
     for (const topic of image.topicsByName.values()) {
       for (const partition of topic.partitions) {
         const replicas = originOf(partition);
@@ -183,11 +180,8 @@ export class StopCheck {
     partition: PartitionImage,
     responses: Responses,
   ): GroupState | undefined {
-    const { inSyncReplicas, leaderId } = this.#options.metadata().leadership(id, partition.index);
-    const groups = responses.get(leaderId);
-    return groups === null
-      ? { leaderId, voterSets: [originOf(partition)], caughtUp: inSyncReplicas }
-      : groups?.get(keyOf(id, partition.index));
+    const { leaderId } = this.#options.metadata().leadership(id, partition.index);
+    return responses.get(leaderId)?.get(keyOf(id, partition.index));
   }
 
   #faultOf(nodeId: number, topicId: string, index: number, responses: Responses): string | null {

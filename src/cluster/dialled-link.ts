@@ -70,8 +70,6 @@ export class DialledLink implements StreamHandler {
   #flushTime: FlushTime | null = null;
   /** The error for which this side breaks the link. */
   #fault: Error | null = null;
-  /** See `linkFormats`. The response to the hello chooses it. */
-  #format = 0;
   #logCount = 0;
   readonly #logs = new Map<string, number[]>();
   #waiting: RoomWaiter[] = [];
@@ -87,7 +85,6 @@ export class DialledLink implements StreamHandler {
   #window: SendWindow | null = null;
   /** What the next mark ends. */
   #interval: Interval = 'free';
-  #maySplit = false;
   #pause: Timer | null = null;
 
   constructor(options: DialledLinkOptions) {
@@ -144,11 +141,7 @@ export class DialledLink implements StreamHandler {
       const decoded = decodeHelloResponse(response.subarray(4, end));
       this.#responseSizeBytes = 0;
       this.roundTripMs = this.#ageMs - this.connectMs;
-      if (decoded.refused === null) {
-        this.state = 'open';
-        this.#format = decoded.format;
-        this.#maySplit = decoded.joinsPieces === true;
-      }
+      if (decoded.refused === null) this.state = 'open';
       this.#options.onResponse(this, decoded);
     } catch (error) {
       if (!(error instanceof LinkFormatError)) throw error;
@@ -265,7 +258,7 @@ export class DialledLink implements StreamHandler {
     const sizeBytes = message.kind === 'append' ? batchSizeBytes(message.entries) : 0;
     this.#largestSizeBytes = Math.max(this.#largestSizeBytes, sizeBytes);
     if (this.#mustWait(log, sizeBytes)) return this.#postpone(log, message, sizeBytes);
-    writeMessage(this.#writer, log, message, this.#format);
+    writeMessage(this.#writer, log, message);
     if (sizeBytes > COPIED_SIZE_BYTES_MAX) this.#writer.releaseLater(retainEntries(message));
   }
 
@@ -274,7 +267,7 @@ export class DialledLink implements StreamHandler {
     this.#backlog.add(log, {
       sizeBytes: HEAD_SIZE_BYTES + sizeBytes,
       leases: retainEntries(message),
-      write: (writer) => writeMessage(writer, log, message, this.#format),
+      write: (writer) => writeMessage(writer, log, message),
     });
   }
 
@@ -381,7 +374,7 @@ export class DialledLink implements StreamHandler {
     }
     if (this.#interval === 'burst') {
       do {
-        backlog.writeTo(this.#writer, window.stepSizeBytes, this.#maySplit && window.needsPieces);
+        backlog.writeTo(this.#writer, window.stepSizeBytes, window.needsPieces);
         this.#mark(window);
       } while (backlog.sizeBytes > 0 && this.#mayStep(window));
     } else if (window.needsMark(this.#position)) this.#mark(window);

@@ -1,7 +1,7 @@
 /**
  * Whether this broker and the others are fit to lead and to serve clients
  * (docs/internals/decisions/0028-broker-fitness.md). Each node judges only itself, and tells its peers the result and
- * which nodes it reaches. A node of an older release tells nothing, and counts as fit.
+ * which nodes it reaches. A node that has told nothing yet counts as fit.
  */
 import type { Host, Timer } from '../host/host';
 import type { Logger } from '../telemetry/logger';

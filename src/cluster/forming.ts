@@ -16,7 +16,7 @@ import { json, peerNotice } from './peer-message';
 import type { PeerIdentity, Peers } from './types';
 
 /** The sender's view of the cluster, from which nodes decide to found or join it. */
-const viewNotice = peerNotice({ name: 'cluster.forming', since: '0.1.0', body: json<FormationView>() });
+const viewNotice = peerNotice({ name: 'cluster.forming', body: json<FormationView>() });
 
 export type Formed = Extract<FormationStep, { clusterId: string }>;
 

@@ -15,13 +15,13 @@ const INT32_MAX = 2 ** 31 - 1;
 const PORT_MAX = 65_535;
 
 /** Lowest and highest supported version of the frames that follow the hello. */
-export const linkFormats = [1, 3] as const;
+export const linkFormats = [3, 3] as const;
 
 export interface Hello extends PeerIdentity {
   readonly formats: readonly [number, number];
   /** null: the node belongs to no cluster yet. */
   readonly clusterId: string | null;
-  /** Tells apart clusters with the same id: see `foundingOf`. Absent without a cluster, and in earlier releases. */
+  /** Tells apart clusters with the same id: see `foundingOf`. Absent without a cluster, and in release 0.7.0. */
   readonly founding?: string;
   /**
    * Number of this link among those that the process opened to the receiver; 0: it
@@ -34,14 +34,14 @@ export interface Hello extends PeerIdentity {
   readonly port: number;
   /**
    * The node that the sender is dialling, if that is among its configured voters or bootstrap servers; null if it is
-   * not. Absent if `link` is 0, and in earlier releases.
+   * not. Absent if `link` is 0.
    */
   readonly voterId?: number | null;
   /** The connection is for the receiver's link to the sender: see `OfferedLink`. */
   readonly isOffer?: boolean;
   /** The settings of the controller listener may not fit `port`, so the sender would rather make an offer. */
   readonly hasOwnSettings?: boolean;
-  /** See `quotaStallMs`. Absent without a CPU quota, and in releases before 0.5.0. */
+  /** See `quotaStallMs`. Absent without a CPU quota. */
   readonly quotaStallMs?: number;
 }
 
@@ -52,8 +52,8 @@ export type HelloResponse =
       readonly wantsOffer?: boolean;
       /** Why the responder cannot open its own link to the sender. */
       readonly dialFault?: string;
-      /** See `FrameKind.piece`. Absent in releases before 0.5.0. */
-      readonly joinsPieces?: boolean;
+      /** Only release 0.7.0 reads it, and otherwise sends no `FrameKind.piece`. */
+      readonly joinsPieces?: true;
     })
   /** The reason, for the log of the refused node. */
   | { readonly refused: string };
@@ -147,7 +147,6 @@ export function decodeHelloResponse(frame: Buffer): HelloResponse {
     format: wholeNumber(fields.format, 'format'),
     ...(fields.wantsOffer === true ? { wantsOffer: true } : {}),
     ...(typeof fields.dialFault === 'string' ? { dialFault: fields.dialFault } : {}),
-    ...(fields.joinsPieces === true ? { joinsPieces: true } : {}),
   };
 }
 

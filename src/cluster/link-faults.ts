@@ -12,7 +12,6 @@ export interface LinkFault extends DialFault {
 /** The links from and to the sender whose login or handshake keeps failing. It replaces the previous list. */
 const faultsNotice = peerNotice({
   name: 'link.faults',
-  since: '0.5.0',
   body: json<readonly LinkFault[]>(),
 });
 

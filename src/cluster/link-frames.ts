@@ -16,7 +16,7 @@ export const FrameKind = {
   hello: 22,
   /** The sender has not heard the receiver for the silence limit, and gives up the link. */
   farewell: 23,
-  /** A part of a frame: its lane, 1 for the first part, and the bytes. Only for a receiver that `joinsPieces`. */
+  /** A part of a frame: its lane, 1 for the first part, and the bytes. */
   piece: 24,
 } as const;
 
@@ -29,10 +29,7 @@ export const LOGS_MAX = 1 << 20;
 /** Each lane has at most one incomplete frame. */
 export const LANE_COUNT = 8;
 
-/**
- * The topic of the requests that are the marks of a `SendWindow`. The response has the receiver's time. Releases before
- * 0.5.0 reject the request at once, which also shows that they have read it.
- */
+/** The topic of the requests that are the marks of a `SendWindow`. The response has the receiver's time. */
 export const MARK_TOPIC = 'mark';
 
 export type BodyFlow = 'copies' | 'clients';

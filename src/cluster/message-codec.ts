@@ -35,17 +35,7 @@ const ENTRY_SIZE_BYTES_MIN = 14;
 /** Terms are stored as int32. This leaves room for the elections that follow. */
 export const TERM_MAX = 2 ** 31 - 2 ** 24;
 
-/** From this format of the link on, an append may end with the term id of the previous entry. */
-const TERM_ID_FORMAT = 2;
-/** From this format on, a pre-vote may end with a byte for `takesVote`, and its grant with one for `isVoting`. */
-const TAKES_VOTE_FORMAT = 3;
-
-export function writeMessage(
-  writer: FrameWriter,
-  log: number,
-  message: RaftMessage,
-  format = TAKES_VOTE_FORMAT,
-): void {
+export function writeMessage(writer: FrameWriter, log: number, message: RaftMessage): void {
   writer.begin(kinds[message.kind]);
   writer.number(log);
   writer.number(message.term);
@@ -53,7 +43,7 @@ export function writeMessage(
     case 'pre-vote':
       writer.number(message.lastIndex);
       writer.number(message.lastTerm);
-      if (format >= TAKES_VOTE_FORMAT && message.takesVote === true) writer.byte(1);
+      if (message.takesVote === true) writer.byte(1);
       break;
     case 'vote':
       writer.number(message.lastIndex);
@@ -62,7 +52,7 @@ export function writeMessage(
       break;
     case 'pre-vote-response':
       writer.byte(message.granted ? 1 : 0);
-      if (format >= TAKES_VOTE_FORMAT && message.isVoting === true) writer.byte(1);
+      if (message.isVoting === true) writer.byte(1);
       break;
     case 'vote-response':
       writer.byte(message.granted ? 1 : 0);
@@ -72,7 +62,7 @@ export function writeMessage(
       writer.number(message.previousTerm);
       writer.number(message.commitIndex);
       writeEntries(writer, message.entries, message.previousIndex);
-      if (format < TERM_ID_FORMAT || message.previousId === undefined) break;
+      if (message.previousId === undefined) break;
       writer.makeRoom(8);
       writer.number(message.previousId);
       break;

@@ -8,7 +8,7 @@ export interface Address {
   /** A link to it may carry records: see `RecordRoute`. */
   readonly isInterBroker?: boolean;
   /** It is dialled only after the node has sent a hello without `hasOwnSettings`. */
-  readonly isForOlderPeer?: boolean;
+  readonly needsSharedSettings?: boolean;
   /** The proper settings have been rejected. Their error is the one to log, because these may never have fitted. */
   readonly isFallback?: boolean;
 }
@@ -26,7 +26,7 @@ export class PeerAddress {
   /** One address with each of the settings that may fit it. */
   #choices: readonly Address[] = [];
   #choiceIndex = 0;
-  #mayBeOlder = false;
+  #sharesSettings = false;
   #isConfigured = false;
   #isInConfiguration = false;
   #announced: Address | null = null;
@@ -36,7 +36,7 @@ export class PeerAddress {
 
   get #given(): Address | null {
     const choice = this.#choices[this.#choiceIndex] ?? null;
-    return choice?.isForOlderPeer === true && !this.#mayBeOlder ? null : choice;
+    return choice?.needsSharedSettings === true && !this.#sharesSettings ? null : choice;
   }
 
   get current(): Address | null {
@@ -84,7 +84,7 @@ export class PeerAddress {
   }
 
   onHello(hasOwnSettings: boolean): void {
-    this.#mayBeOlder = !hasOwnSettings;
+    this.#sharesSettings = !hasOwnSettings;
   }
 
   /** The node keeps rejecting the present settings. */

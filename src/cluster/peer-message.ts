@@ -26,8 +26,11 @@ export const opaque: Codec<Buffer> = { encode: (bytes) => bytes, decode: (bytes)
 
 interface Declaration {
   readonly name: string;
-  /** The release that added it. An older broker ignores the notice, or rejects the request as unsupported. */
-  readonly since: string;
+  /**
+   * Only while a rolling upgrade is supported from a release without it: the release that added it. An older broker ignores
+   * the notice, or rejects the request as unsupported.
+   */
+  readonly since?: string;
 }
 
 type Done<Response> = (

@@ -7,11 +7,10 @@ import { json, peerNotice } from './peer-message';
 import type { Peers } from './types';
 
 /** Whether the sender is fit, and which nodes it reaches. */
-const wholeNotice = peerNotice({ name: 'cluster.fitness', since: '0.3.0', body: json<Message>() });
+const wholeNotice = peerNotice({ name: 'cluster.fitness', body: json<Message>() });
 /** What has changed since the sender's last notice about its fitness. */
 const changeNotice = peerNotice({
   name: 'cluster.fitness-change',
-  since: '0.3.0',
   body: json<Message>(),
 });
 
@@ -30,8 +29,8 @@ interface Message extends Omit<Status, 'reached'> {
   readonly reached: readonly (readonly [nodeId: number, reason: UnfitReason | null])[];
   /** In a change: the nodes that the sender no longer reaches. */
   readonly lost?: readonly number[];
-  /** In a whole status. An older release omits it, and always gets the whole status. */
-  readonly acceptsChanges?: boolean;
+  /** In a whole status. Only release 0.7.0 reads it, and otherwise sends no changes. */
+  readonly acceptsChanges?: true;
 }
 
 /** A reason that only a later release knows counts as none. */
@@ -39,7 +38,7 @@ const known = (reason: unknown): UnfitReason | null => (isUnfitReason(reason) ? 
 
 export class PeerStatuses {
   readonly #peers: Pick<Peers, 'onTold' | 'tell'> | null;
-  readonly #statuses = new Map<number, Status & { readonly acceptsChanges: boolean }>();
+  readonly #statuses = new Map<number, Status>();
   /** For each node that a peer reaches, the number of such peers. */
   readonly #reachCounts = new Map<number, number>();
   #published: Status = { reason: null, hasController: false, reached: new Map() };
@@ -98,7 +97,7 @@ export class PeerStatuses {
     for (const nodeId of status.reached.keys()) {
       const isInformed = this.#informedIds.has(nodeId);
       if (isInformed && change === null) continue;
-      if (isInformed && this.#statuses.get(nodeId)?.acceptsChanges === true) {
+      if (isInformed) {
         sendChange!(nodeId);
       } else {
         sendWhole ??= wholeNotice.prepare(this.#peers!, {
@@ -131,7 +130,6 @@ export class PeerStatuses {
       reason: known(message.reason),
       hasController: message.hasController === true,
       reached,
-      acceptsChanges: !isWhole || message.acceptsChanges === true,
     });
   }
 

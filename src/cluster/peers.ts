@@ -398,7 +398,8 @@ export class PeerLinks implements Peers {
     if (commonFormat(ours, hello.formats) === null)
       return (
         `node ${hello.nodeId} speaks versions ${hello.formats.join(' to ')} of the link between brokers, ` +
-        `node ${this.self.nodeId} ${ours.join(' to ')}`
+        `node ${this.self.nodeId} ${ours.join(' to ')}. Their releases are too far apart for a rolling upgrade: ` +
+        'stop all nodes, and start them with the newer release (docs/operate/upgrading.md)'
       );
     if (hello.nodeId === this.self.nodeId) return `node.id=${hello.nodeId} is that of the broker it dialled`;
     if (this.#isFromUnknownMember(hello) && !this.#isDialledAsVoter(hello))

@@ -15,7 +15,6 @@ import { type PeerIdentity, PeerRequestError, type PeerRequester, type Peers } f
  */
 const relayCall = peerCall({
   name: 'relay',
-  since: '0.3.0',
   request: opaque,
   response: opaque,
 });
@@ -44,8 +43,6 @@ export class Relay implements PeerRequester {
   readonly #handlers = new Map<string, Handler>();
   /** By process, the number of its last request that was handled here. Those of an ended process can still arrive. */
   readonly #newest = new Map<string, number>();
-  /** By node id, the boot id of a process whose release takes only plain requests. */
-  readonly #olderBootIds = new Map<number, string>();
   #sequence = 0;
 
   constructor(peers: PeerRequester & Pick<Peers, 'peer'>, routes: Pick<Fitness, 'nextHopTo'>) {
@@ -66,19 +63,10 @@ export class Relay implements PeerRequester {
   }
 
   request(toId: number, topic: string, body: Buffer, timeoutMs: number, done: Done): void {
-    const peers = this.#peers;
-    const bootId = peers.peer(toId)?.identity.bootId;
-    if (bootId !== undefined && bootId === this.#olderBootIds.get(toId))
-      return peers.request(toId, topic, body, timeoutMs, done);
     const hopId = this.#routes.nextHopTo(toId);
     const header: Header = { from: this.self, toId, sequence: ++this.#sequence, topic, timeoutMs };
-    const head = Buffer.from(`${JSON.stringify(header)}\n`);
-    const bytes = Buffer.concat([head, body]);
-    relayCall.send(peers, hopId, bytes, timeoutMs, (error, response) => {
-      if (error?.isUnsupported === true && hopId === toId) {
-        this.#olderBootIds.set(toId, bootId!);
-        return peers.request(toId, topic, bytes.subarray(head.length), timeoutMs, done);
-      }
+    const bytes = Buffer.concat([Buffer.from(`${JSON.stringify(header)}\n`), body]);
+    relayCall.send(this.#peers, hopId, bytes, timeoutMs, (error, response) => {
       if (response?.[0] === Outcome.handled) return done(null, response.subarray(1));
       const isUnsupported = response?.[0] === Outcome.unsupported;
       const code =

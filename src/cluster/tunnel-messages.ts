@@ -54,7 +54,6 @@ const frameCodec: Codec<SentFrame, ReceivedFrame | null> = {
 /** Opens a tunnel for an in-process client. Returns the reason for a rejection, or null. */
 export const openCall = peerCall({
   name: 'tunnel-open',
-  since: '0.2.0',
   request: openCodec,
   response: rejectionCodec,
 });
@@ -62,9 +61,8 @@ export const openCall = peerCall({
 /** A frame of a tunnel that the sender has opened. */
 export const toAcceptorNotice = peerNotice({
   name: 'tunnel-to-acceptor',
-  since: '0.2.0',
   body: frameCodec,
 });
 
 /** A frame of a tunnel that the receiver has opened. */
-export const toOpenerNotice = peerNotice({ name: 'tunnel-to-opener', since: '0.2.0', body: frameCodec });
+export const toOpenerNotice = peerNotice({ name: 'tunnel-to-opener', body: frameCodec });

@@ -97,7 +97,7 @@ export const hasOwnLinkSettings = ({
 const prefersInterBroker = (interBroker: InterBrokerConfig | null): boolean =>
   interBroker?.isStronger === true && interBroker.isSelected;
 
-/** See `LinkAdmission`. Releases before 0.5.0 rejected these settings, so no cluster of theirs is affected. */
+/** See `LinkAdmission`. */
 export const needsAdmission = ({ interBroker, isDiallable }: ClusterConfig): boolean =>
   !isDiallable && !prefersInterBroker(interBroker);
 

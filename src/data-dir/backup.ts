@@ -21,7 +21,6 @@ import { damageLine, type VerifyReport, verifyReport } from './verify';
 const ATTEMPTS_MAX = 20;
 /** Interference does not cause the same damage this many times. */
 const SAME_DAMAGE_COUNT = 3;
-const EARLIER_NAMES = /^(logs|manifest|identity|cluster|journals|journal-\d+)$/;
 /** File times are coarse: a file that changed this recently may change again without a new mtime. */
 const SETTLED_MS = 2_000;
 
@@ -77,7 +76,7 @@ export async function backUp(from: string, to: string): Promise<VerifyReport> {
   if (resolve(to).startsWith(`${resolve(from)}${sep}`))
     throw new RescueError(`${to} is inside ${from}; choose a directory outside of it`);
   const store = storeDirectory(from);
-  const options = { command: 'backup', mode: await modeOfCopy(store), earlierNames: EARLIER_NAMES };
+  const options = { command: 'backup', mode: await modeOfCopy(store) };
   return buildDirectory(to, options, async (staged) => {
     const report = await copyUntilWhole(store, staged);
     await markRewound(staged, 'backup', knownFloors(store), contentsOfReport(report).problems);

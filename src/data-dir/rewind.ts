@@ -7,14 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DIRECTORY_MODE } from '../base/file-modes';
-import {
-  highestFloors,
-  ID_FLOORS_PATH,
-  type IdFloors,
-  NO_FLOORS,
-  parseIdFloors,
-  storedFloors,
-} from '../host/id-floors';
+import { highestFloors, ID_FLOORS_PATH, type IdFloors, NO_FLOORS, parseIdFloors } from '../host/id-floors';
 import { rm } from '../host/node/held-files';
 import { RescueError } from './errors';
 import { syncDirectory, writeDurably } from './files';
@@ -42,7 +35,7 @@ function readJson<T>(store: string, path: string, parse: (text: string) => T): T
 async function writeJson(store: string, path: string, value: IdFloors): Promise<void> {
   if ((await mkdir(join(store, STATES_FOLDER), { recursive: true, mode: DIRECTORY_MODE })) !== undefined)
     await syncDirectory(store);
-  await writeDurably(join(store, `${path}.new`), JSON.stringify(storedFloors(value)));
+  await writeDurably(join(store, `${path}.new`), JSON.stringify(value));
   await publish(join(store, `${path}.new`), join(store, path));
 }
 

@@ -104,8 +104,6 @@ export interface BuildOptions {
   /** Names the command in errors, such as `backup`. */
   readonly command: string;
   readonly mode?: number;
-  /** The names that an earlier release left in `TARGET.unfinished` when this command was interrupted. */
-  readonly earlierNames?: RegExp;
 }
 
 /**
@@ -115,16 +113,16 @@ export interface BuildOptions {
  */
 export async function buildDirectory<T>(
   target: string,
-  { command, earlierNames, mode = DIRECTORY_MODE }: BuildOptions,
+  { command, mode = DIRECTORY_MODE }: BuildOptions,
   write: (directory: string) => Promise<T>,
 ): Promise<T> {
   if (existsSync(target)) throw new RescueError(`${target} already exists`);
   const unfinished = unfinishedPath(target);
   const claimed = await claimDirectory(unfinished, async (names) => {
-    const foreign = names.find((name) => name !== COPY && !earlierNames?.test(name));
+    const foreign = names.find((name) => name !== COPY);
     if (foreign !== undefined)
       throw new RescueError(
-        `${unfinished} already exists and contains ${foreign}, which no ${command} has written, or only that of an earlier release: move it away first`,
+        `${unfinished} already exists and contains ${foreign}, which no ${command} has written: move it away first`,
       );
     for (const name of names) await removeTree(join(unfinished, name));
   }).catch((error: unknown) => {

@@ -61,9 +61,6 @@ export interface IssuedIds {
  */
 export const ID_FLOORS_PATH = 'states/.id-floors.json';
 
-/** The floors for a file. Releases before 0.4.0 require the field `groupEpoch`. */
-export const storedFloors = (floors: IdFloors) => ({ ...floors, groupEpoch: 0 });
-
 /** @throws if the text is not the JSON of `IdFloors`. */
 export function parseIdFloors(text: string): IdFloors {
   const {

@@ -12,23 +12,8 @@ export interface ServedFeature {
 
 export const METADATA_VERSION = 'metadata.version';
 
-/** Level of 4.4-IV2. It enables reassignments, voter changes and controller-only nodes. */
+/** Level of 4.4-IV2. */
 export const METADATA_VERSION_LEVEL = 33;
-
-/** Level of 4.3-IV0, the highest of release 0.1.0. */
-export const FIRST_RELEASE_LEVEL = 30;
-
-export const servesMoves = (features: ReadonlyMap<string, number>): boolean =>
-  (features.get(METADATA_VERSION) ?? 0) >= METADATA_VERSION_LEVEL;
-
-/** Level of 4.4-IV1, which Kafka requires for CIDR ranges in ACLs. */
-const ACL_RANGES_LEVEL = 32;
-
-export const supportsAclRanges = (features: ReadonlyMap<string, number>): boolean =>
-  (features.get(METADATA_VERSION) ?? METADATA_VERSION_LEVEL) >= ACL_RANGES_LEVEL;
-
-export const UPGRADE_ADVICE =
-  'The cluster still has the metadata.version of an older release. When all brokers run this one: pyralog cluster upgrade';
 
 export const TRANSACTION_VERSION = 'transaction.version';
 
@@ -42,9 +27,6 @@ export const STREAMS_VERSION = 'streams.version';
 export const SHARE_VERSION = 'share.version';
 
 export const SHARE_VERSION_LEVEL = 2;
-
-/** The highest level of a broker that does not announce one. */
-export const FIRST_SHARE_LEVEL = 1;
 
 export const supportsDeadLetters = (features: ReadonlyMap<string, number>): boolean =>
   (features.get(SHARE_VERSION) ?? 0) >= SHARE_VERSION_LEVEL;

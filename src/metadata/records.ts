@@ -14,8 +14,6 @@ import { type ScramCredential, type ScramMechanism, scramMechanisms } from '../s
 import type { DeletedEpoch } from './deleted-epochs';
 import { MetadataLogError } from './errors';
 import {
-  METADATA_VERSION,
-  METADATA_VERSION_LEVEL,
   MIRROR_VERSION,
   MIRROR_VERSION_LEVEL,
   SHARE_VERSION,
@@ -206,7 +204,6 @@ export function encodeMetadataRecord(record: MetadataRecord): Buffer {
 
 function encodeBroker(broker: BrokerImage, unregistered: boolean): Buffer {
   const olderLevels: Readonly<Record<string, number | undefined>> = {
-    [METADATA_VERSION]: broker.olderLevel,
     [SHARE_VERSION]: broker.olderShareLevel,
     [MIRROR_VERSION]: broker.olderMirrorLevel,
   };
@@ -376,7 +373,6 @@ function scramMechanismOf(type: number, offset: number): ScramMechanism {
 function decodeBroker(value: Extract<KafkaRecord, { name: 'RegisterBrokerRecord' }>['value']): BrokerImage {
   const levelOf = (feature: string) =>
     value.features.find(({ name }) => name === feature)?.maxSupportedVersion;
-  const level = levelOf(METADATA_VERSION);
   const shareLevel = levelOf(SHARE_VERSION) ?? 0;
   const mirrorLevel = levelOf(MIRROR_VERSION) ?? 0;
   return {
@@ -391,7 +387,6 @@ function decodeBroker(value: Extract<KafkaRecord, { name: 'RegisterBrokerRecord'
     })),
     rack: value.rack,
     isFenced: value.fenced,
-    olderLevel: level !== undefined && level < METADATA_VERSION_LEVEL ? level : undefined,
     olderShareLevel: shareLevel < SHARE_VERSION_LEVEL ? shareLevel : undefined,
     olderMirrorLevel: mirrorLevel < MIRROR_VERSION_LEVEL ? mirrorLevel : undefined,
     isControllerOnly: value.controllerOnly || undefined,

@@ -20,8 +20,6 @@ export interface BrokerImage {
   readonly endpoints: readonly EndpointImage[];
   readonly rack: string | null;
   readonly isFenced: boolean;
-  /** The highest `metadata.version` that it supports, if its release is older than this one. */
-  readonly olderLevel?: number | undefined;
   /** The highest `share.version` that it supports, if that is lower than in this release. */
   readonly olderShareLevel?: number | undefined;
   /** The same for `pyralog.mirror.version`. */

@@ -76,7 +76,7 @@ export interface ProblemQuery {
   group?: string;
   transaction?: string;
   clientId?: string;
-  /** Commands before 0.7.0 would take notes for problems, and those brokers accept only strings here. */
+  /** Without it, the report has only problems. */
   notes?: 'included';
 }
 

@@ -14,11 +14,10 @@ export const CONSOLE_CLIENT_ID = 'pyralog-console';
 
 export interface Reports {
   events: { query: EventQuery; report: BrokerEvent[] };
-  /** Worst first. Since 0.6.0. */
+  /** Worst first. */
   problems: { query: ProblemQuery; report: Problem[] };
   /** Concerns the whole cluster. Since 0.8.0. */
   outages: { query: object; report: OutagesReport };
-  /** Since 0.6.0. */
   identity: { query: object; report: IdentityReport };
   /** See `IdFloors`; 0 if the broker's data has never gone back in time. Since 0.8.0. */
   'schema-id-floor': { query: object; report: number };
@@ -150,15 +149,15 @@ export interface VerifyStep {
   findings: VerifyFinding[];
   /** null after the end of the range, after a difference, and if no replica could be read. */
   rest: VerifyRange | null;
-  /** Set when the derived state has been compared: the nodes that were left out, because their release is before 0.5.0. */
-  olderNodeIds?: number[];
+  /** Only the command of release 0.7.0 reads it, and otherwise says that the derived state was not compared. */
+  olderNodeIds?: [];
   /** Messages about the derived state that a limit kept from being compared. */
   unchecked?: string[];
 }
 
 export interface VerifyFinding {
-  /** Only `unavailable` is worth a retry. `unsupported`: the node runs an older release. */
-  kind: 'different' | 'damaged' | 'unavailable' | 'unsupported';
+  /** Only `unavailable` is worth a retry. */
+  kind: 'different' | 'damaged' | 'unavailable';
   nodeIds: number[];
   message: string;
   /** For `different`: the first such offset, and the nodes grouped by what they have there. */

@@ -65,7 +65,7 @@ export interface Inspection {
 
 export type InspectionDone = (error: Error | null, inspection: Inspection) => void;
 
-/** Errors: NoStoreError, NewerFormatError, OlderFormatError, DiskError. */
+/** Errors: NoStoreError, NewerFormatError, DiskError. */
 export function inspectDirectory(disk: Disk, done: InspectionDone): void {
   new Inspector(readOnlyDisk(disk), done).start();
 }

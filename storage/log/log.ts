@@ -109,7 +109,7 @@ export interface CompactionOfLog {
 }
 
 const NO_HARD_STATE: HardState = { term: 0, votedFor: -1, votedForIncarnation: '' };
-/** Manifests store this text, so it must not change. To earlier releases, such a log is a damaged one. */
+/** Manifests store this text, so it must not change. */
 const DROPPED_REASON = 'the log was dropped to make room for a new copy';
 
 class WritableLog implements StoredLog {

@@ -32,7 +32,7 @@ export type LogStoreDone = (error: Error | null, store: LogStore) => void;
  * Opens the data directory of `disk`, or creates it if it is empty. When `done` is called, all entries that
  * were found are durable. A directory that is damaged or has another format is refused and not changed.
  *
- * Errors: NewerFormatError, OlderFormatError, DamagedStoreError, DiskError.
+ * Errors: NewerFormatError, DamagedStoreError, DiskError.
  */
 export function openLogStore(disk: Disk, options: LogStoreOptions, done: LogStoreDone): void {
   new Opening(disk, options, done).start();
@@ -167,7 +167,7 @@ class Opening {
       if (recoverError !== null) return this.#fail(recoverError);
       const found = { ...recovered, manifest };
       const build = (): void => this.#build(identity, found, found.isClean);
-      // Earlier releases skip the journal if they find the mark, so it must go before anything is written.
+      // The mark says that there are no orphans, so it must go before anything is written.
       const unmark = (): void => (hasMark ? this.#remove(CLEAN_PATH, build) : build());
       if (found.lostEnd === null) unmark();
       else this.#markRolledBack(found.lostEnd, unmark);

@@ -10,7 +10,7 @@
 import { crcOf } from '../../protocol/batch';
 import { Slab } from '../disk/arena';
 import type { Disk, DiskError, DiskFile } from '../disk/disk';
-import { DamagedStoreError, NewerFormatError, OlderFormatError } from '../errors';
+import { DamagedStoreError, NewerFormatError } from '../errors';
 import { JOURNAL_COUNT_PATH } from '../format/journal-count';
 import {
   JOURNAL_VERSION,
@@ -221,10 +221,8 @@ class Recovery {
 
   #take(write: FoundWrite, number: number): void {
     const version = write.slab.memory.readUInt16LE(write.at + 4);
-    if (version > JOURNAL_VERSION)
+    if (version !== JOURNAL_VERSION)
       return this.#finish(new NewerFormatError(write.file, version, JOURNAL_VERSION));
-    if (version < JOURNAL_VERSION)
-      return this.#finish(new OlderFormatError(write.file, version, JOURNAL_VERSION));
     checkWrite(write);
     if (write.brokenAt < 0 && write.damaged.length === 0) return this.#accept(write, number);
     this.#findLater(write.header.sequence + 1, (exists) => {

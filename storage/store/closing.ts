@@ -170,8 +170,8 @@ export class Closing {
   }
 
   #finish(error: Error | null): void {
-    const { ahead, arena, buffers, checkpointer, commit, extents } = this.#parts;
-    const { files, journal, manifests, removals, space } = this.#parts;
+    const { ahead, arena, buffers, commit, extents } = this.#parts;
+    const { files, journal, removals, space } = this.#parts;
     this.#isOver = true;
     this.#timer?.cancel();
     this.#progressTimer?.cancel();
@@ -181,13 +181,7 @@ export class Closing {
     ahead.stop();
     buffers.stop();
     arena.stop();
-    const closeManifest = (): void => {
-      if (error !== null || checkpointer.isRunning) return done(error);
-      manifests.makeWhole((failure) =>
-        done(failure === null ? null : new StorageFailedError(failure.message)),
-      );
-    };
-    const closeFiles = (): void => files.closeAll(() => journal.close(closeManifest));
+    const closeFiles = (): void => files.closeAll(() => journal.close(() => done(error)));
     removals.stop(() => space.stop(() => this.#parts.endRecorder.stop(closeFiles)));
   }
 }

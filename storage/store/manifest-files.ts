@@ -1,16 +1,14 @@
 /**
- * Reads and replaces the manifest. While a store with large states is open, its manifest is split: the large chunks
- * are in a chunk file, where they stay as long as they do not change. A closed store has a whole manifest, which
- * every release can read.
+ * Reads and replaces the manifest. That of a store with large states is split: the large chunks are in a chunk file,
+ * where they stay as long as they do not change.
  */
-import { type Disk, DiskError, type Done } from '../disk/disk';
+import type { Disk, Done } from '../disk/disk';
 import type { SpaceWatch } from '../disk/space-watch';
 import type { ChunkWriter } from '../format/chunks';
-import { readSmallFile, replaceSmallFile } from '../format/small-file';
+import { replaceSmallFile } from '../format/small-file';
 import { ChunkFile, chunkFilePath, isChunkFile, readSplitLogs } from './chunk-file';
 import {
   decodeLogs,
-  decodeManifestFile,
   encodeManifest,
   encodeSplitManifest,
   MANIFEST_NEW_PATH,
@@ -49,8 +47,6 @@ export class ManifestWriter {
   readonly #space: SpaceWatch;
   readonly #splitSizeBytesMin: number;
   #chunkFile: ChunkFile | null = null;
-  /** The manifest on disk is split. */
-  #isSplit: boolean;
   /** There may be chunk files that the next manifest does not need. */
   #hasLeftovers: boolean;
 
@@ -63,7 +59,6 @@ export class ManifestWriter {
     this.#disk = disk;
     this.#space = space;
     this.#splitSizeBytesMin = splitSizeBytesMin;
-    this.#isSplit = found.isManifestSplit;
     this.#hasLeftovers = found.isManifestSplit || !(found.wasClean || found.isNew);
   }
 
@@ -95,25 +90,6 @@ export class ManifestWriter {
     );
   }
 
-  /** Replaces a split manifest by a whole one with the same contents. On a full disk it stays split. */
-  makeWhole(done: (error: Error | null) => void): void {
-    if (!this.#isSplit) return done(null);
-    const failed = (error: Error): void =>
-      done(error instanceof DiskError && error.code === 'ENOSPC' ? null : error);
-    readSmallFile(this.#disk, MANIFEST_PATH, (readError, bytes) => {
-      const found = readError ?? attempt(() => decodeManifestFile(bytes));
-      if (!('head' in found)) return failed(found);
-      if (!('ranges' in found.logs)) return done(null);
-      readSplitLogs(this.#disk, found.logs, (logsError, logs) => {
-        if (logsError !== null) return failed(logsError);
-        replaceSmallFile(this.#disk, PATHS, encodeManifest(found.head, logs), (error) => {
-          if (error === null) this.#replaced(null, () => done(null));
-          else this.#disk.remove(MANIFEST_NEW_PATH, () => failed(error));
-        });
-      });
-    });
-  }
-
   /** A new file begins when more than half of the current one is obsolete. */
   #chunkFileFor({ sequence }: ManifestHead, { sharedSizeBytes }: ChunkWriter): ChunkFile | null {
     if (sharedSizeBytes < this.#splitSizeBytesMin) return null;
@@ -136,7 +112,6 @@ export class ManifestWriter {
     const hasLeftovers = this.#hasLeftovers || file !== this.#chunkFile;
     this.#hasLeftovers = false;
     this.#chunkFile = file;
-    this.#isSplit = file !== null;
     if (!hasLeftovers) return done();
     const needed = file === null ? null : chunkFilePath(file.number);
     this.#disk.list('', (error, names) => {

@@ -6,7 +6,7 @@
  *   place: uint32 journal file, uint32 generation, int64 position, int64 sequence of the journal write
  *   uint32 boot, uint32 next journal generation, uint32 next log number, uint32 next segment generation
  *   uint32 logs, then each log (`encodeLog`)
- *   optional: the term ids and marks of some logs (`encodeExtras`), which releases before 0.3.0 do not read
+ *   optional: the term ids and marks of some logs (`encodeExtras`)
  *   uint32 CRC-32C of all before
  *
  * Version 2 is a split manifest, whose logs lack their large chunks: see `SplitLogs`.
@@ -29,7 +29,7 @@ export const MANIFEST_NEW_PATH = 'manifest.new';
 const WHOLE_VERSION = 1;
 const SPLIT_VERSION = 2;
 const TERM_IDS_VERSION = 1;
-/** Added to the number of a log, it marks a checked state. Earlier releases take the sum for an unknown log. */
+/** Added to the number of a log, it marks a checked state. */
 const CHECKED_FLAG = 0x8000_0000;
 const MAGIC = 0x464d_5950;
 /** Segments or epochs in one chunk. */
@@ -169,7 +169,7 @@ function markedStates(states: readonly SavedAt[], mark: TermIds | undefined): re
   return [{ ...checked, awaited: { index: position.index, term: position.term, bytes: states[0]!.bytes } }];
 }
 
-/** An awaited state is stored under the index of the newest one and before it, where earlier releases never use it. */
+/** An awaited state is stored under the index of the newest one and before it. */
 const storedStates = ({ savedState, states }: Log): readonly SavedAt[] =>
   savedState?.awaited === undefined
     ? states

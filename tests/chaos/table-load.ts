@@ -18,7 +18,7 @@ const LARGE_ROW_SIZE_BYTES = 64 << 10;
 const TRANSACTIONS_PER_MIB = (1 << 20) / (ROWS_PER_TRANSACTION * LARGE_ROW_SIZE_BYTES);
 const INTERVAL_MS = 50;
 
-export const endOffsetOf = (cluster: Cluster): Promise<number> =>
+const endOffsetOf = (cluster: Cluster): Promise<number> =>
   persist(async () => (await listOffsets(cluster, await cluster.topic(TABLE), latestTimestamp)).get(0)!);
 
 export class TableLoad {

@@ -1,10 +1,9 @@
 /**
  * `npm run chaos -- upgrade [--from COMMIT] [--except COMMIT,COMMIT]`: for each earlier release in
- * docs/internals/releasing.md, replaces its three brokers with this build one by one, rolls back, and upgrades again,
- * while producers write and a group reads. Then it enables the new features, moves a replica, and starts a mirror. After
- * that, a release that lacks one of these features must be rejected with the reason, and any other must still join.
- * From 0.3.0 on, a compacted topic under transactional load takes half of each disk (as root; otherwise the disks have
- * no limit). `cluster verify` compares all replicas after the upgrade.
+ * docs/internals/releasing.md, replaces its three brokers with this build while producers write and a group reads. Those of
+ * the last release are replaced one by one, rolled back, and upgraded again, while a compacted topic under transactional
+ * load takes half of each disk (as root; otherwise the disks have no limit). An older release must refuse that with the
+ * remedy, and is upgraded by a full stop. Then a replica is moved, and `cluster verify` compares all replicas.
  * The releases are built from the history of this repository.
  */
 import assert from 'node:assert/strict';
@@ -14,7 +13,6 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { runOk } from '../../compat-tests/process';
-import { alterConfigs, ResourceType } from '../../src/client/admin/configs';
 import {
   describeLayout,
   electPreferredLeaders,
@@ -23,7 +21,6 @@ import {
 } from '../../src/client/admin/membership';
 import { createTopics } from '../../src/client/admin/topics';
 import type { Cluster } from '../../src/client/cluster';
-import { METADATA_VERSION, servesMoves } from '../../src/metadata/features';
 import { defineMirror, listMirrors } from '../../src/migration/mirror/admin/control';
 import { buildOf, MissingCommitError } from '../support/earlier-build';
 import { Fleet } from '../support/fleet';
@@ -34,7 +31,7 @@ import { waitUntil } from '../support/wait';
 import { clusterAt, persist, readBack, runMember, write } from './clients';
 import { Health } from './health';
 import { Ledger } from './ledger';
-import { endOffsetOf, TABLE, TABLE_CONFIGS, TableLoad } from './table-load';
+import { TABLE, TABLE_CONFIGS, TableLoad } from './table-load';
 import { maybeMount, unmount } from './volumes';
 
 const BROKERS = 3;
@@ -53,36 +50,15 @@ const RUN_TIMEOUT_MS = 600_000;
 const until = (description: string, check: () => boolean | Promise<boolean>): Promise<boolean> =>
   waitUntil(description, check, { timeoutMs: STEP_TIMEOUT_MS, intervalMs: 50 });
 
-/** Release 0.1.0 has no mirrors, and lacks a level of `metadata.version` or `share.version`. */
-const lacksFeatures = ({ version }: EarlierRelease): boolean => version === '0.1.0';
+const isLast = ({ commit }: EarlierRelease): boolean => commit === earlierReleases().at(-1)!.commit;
 
-/** Older releases run without the table, to save time. */
-const hasTable = ({ version }: EarlierRelease): boolean => !['0.1.0', '0.2.0'].includes(version);
-
-/**
- * Updates the table while a broker is down, and then lets the follower lead.
- *
- * @param forcesCopy  The follower runs 0.3.0, which compacts these updates at once. It leads only after it has.
- */
-async function updateWithout(
-  nodeId: number,
-  table: TableLoad,
-  fleet: Fleet,
-  forcesCopy: boolean,
-): Promise<void> {
+/** Updates the table while a broker is down, and then lets the follower lead. */
+async function updateWithout(nodeId: number, table: TableLoad, fleet: Fleet): Promise<void> {
   const cluster = clusterAt(fleet.addresses);
-  const missedOffset = await endOffsetOf(cluster);
   const partition = async () => (await persist(() => cluster.describe([TABLE]))).topics[0]!.partitions[0]!;
   const { leaderId, replicas } = await partition();
   const nextId = replicas.find((id) => id !== nodeId && id !== leaderId)!;
-  const logger = { type: ResourceType.brokerLogger, name: `${nextId}` };
-  await persist(() => alterConfigs(cluster, logger, [{ operation: 'set', key: 'cleaner', value: 'DEBUG' }]));
   await table.update(MISSED_MIB);
-  const hasCompacted = (): boolean =>
-    [...fleet.logTail(nextId, 1_000).matchAll(/table-0 is compacted up to offset (\d+)/g)].some(
-      ([, offset]) => Number(offset) > missedOffset,
-    );
-  if (forcesCopy) await until(`broker ${nextId} to compact the table`, hasCompacted);
   await persist(() => reassign(cluster, TABLE, 0, [nextId, ...replicas.filter((id) => id !== nextId)]));
   await until(`broker ${nextId} to lead the table`, async () => {
     await persist(() => electPreferredLeaders(cluster));
@@ -119,7 +95,7 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     });
   };
   await create('stream');
-  const table = hasTable(release) ? new TableLoad(fleet.addresses, TABLE_MIB) : null;
+  const table = isLast(release) ? new TableLoad(fleet.addresses, TABLE_MIB) : null;
   if (table !== null) await create(TABLE);
   await table?.update(TABLE_MIB);
   let isOver = false;
@@ -133,7 +109,6 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     ['bootstrap.servers', fleet.addresses],
     ['topics', 'none-*'],
   ]);
-  const startMirror = (via: Cluster): Promise<void> => defineMirror(via, 'old', definition);
   const waitForProgress = async (): Promise<void> => {
     const before = [...ledger.acknowledged];
     await until('the group to commit new records', () =>
@@ -144,34 +119,29 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     for (const [step, nodeId] of RESTARTS.entries()) {
       await fleet.stop([nodeId]);
       if (!upgraded.delete(nodeId)) upgraded.add(nodeId);
-      // Only in the last upgrade: the earlier release cannot rebuild the table on such a disk.
-      if (table !== null && step >= RESTARTS.length - BROKERS)
-        await updateWithout(nodeId, table, fleet, release.version === '0.3.0' && upgraded.size === 1);
+      // Only in the last upgrade, to save time.
+      if (table !== null && step >= RESTARTS.length - BROKERS) await updateWithout(nodeId, table, fleet);
       await fleet.start([nodeId]);
       await create(`step-${step}`);
       assert.equal(await health.whole(STEP_TIMEOUT_MS), null);
       await waitForProgress();
       console.log(`  this build runs on brokers [${[...upgraded].sort()}]`);
-      if (lacksFeatures(release) && upgraded.size === BROKERS - 1) {
-        const newer = clusterAt(fleet.address([...upgraded][0]!));
-        await assert.rejects(
-          persist(() => upgradeFeatures(newer)),
-          /INVALID_UPDATE_VERSION/,
-        );
-        await assert.rejects(
-          persist(() => startMirror(newer)),
-          /cluster upgrade|INVALID_REQUEST/,
-        );
-        await newer.close();
-      }
     }
   };
+  const stopAll = async (): Promise<void> => {
+    await fleet.stop([1]);
+    upgraded.add(1);
+    await fleet.start([1]);
+    await until('the remedy in the log', () => fleet.countOf('too far apart for a rolling upgrade', 1) > 0);
+    await waitForProgress();
+    await fleet.stop(fleet.nodeIds);
+    for (const nodeId of fleet.nodeIds) upgraded.add(nodeId);
+    await fleet.start(fleet.nodeIds);
+    assert.equal(await health.whole(STEP_TIMEOUT_MS), null);
+  };
   const moveReplica = async (): Promise<void> => {
-    const move = () => persist(() => reassign(cluster, 'stream', 0, [3, 1]));
-    if (!servesMoves(new Map([[METADATA_VERSION, release.metadataLevel]])))
-      await assert.rejects(move(), /pyralog cluster upgrade/);
+    await persist(() => reassign(cluster, 'stream', 0, [3, 1]));
     await persist(() => upgradeFeatures(cluster));
-    await move();
     await until('the reassignment to finish', async () =>
       (await describeLayout(cluster)).partitions.some(
         ({ index, name, replicas }) => name === 'stream' && index === 0 && replicas.join() === '3,1',
@@ -179,7 +149,7 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     );
   };
   const downgradeWithMirror = async (): Promise<void> => {
-    await persist(() => startMirror(cluster));
+    await persist(() => defineMirror(cluster, 'old', definition));
     await until('every broker to have the mirror', async () => {
       const brokers = fleet.nodeIds.map((nodeId) => clusterAt(fleet.address(nodeId)));
       const lists = await Promise.all(
@@ -190,20 +160,14 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     await fleet.stop([2]);
     upgraded.delete(2);
     await fleet.start([2]);
-    if (!lacksFeatures(release)) {
-      assert.equal(await health.whole(STEP_TIMEOUT_MS), null);
-      const earlier = clusterAt(fleet.address(2));
-      assert.deepEqual(await persist(() => listMirrors(earlier)), ['old']);
-      return earlier.close();
-    }
-    await until(
-      'the earlier release to report its rejection',
-      () => fleet.countOf('Broker 2 runs an older release', 2) > 0,
-    );
+    assert.equal(await health.whole(STEP_TIMEOUT_MS), null);
+    const earlier = clusterAt(fleet.address(2));
+    assert.deepEqual(await persist(() => listMirrors(earlier)), ['old']);
+    await earlier.close();
   };
   const operate = async (): Promise<void> => {
     await waitForProgress();
-    await restartAll();
+    await (isLast(release) ? restartAll() : stopAll());
     await moveReplica();
     await waitForProgress();
     isOver = true;
@@ -220,7 +184,7 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
   if (table !== null) await checkTable(table, fleet, cluster);
   const verify = ['dist/pyralog.js', 'cluster', 'verify', '-b', fleet.addresses, '--timeout', '60000'];
   console.log(`  ${(await runOk(process.execPath, verify, { timeoutMs: STEP_TIMEOUT_MS })).trim()}`);
-  await downgradeWithMirror();
+  if (isLast(release)) await downgradeWithMirror();
   await health.close();
   await cluster.close();
 }
@@ -248,7 +212,7 @@ async function testUpgrade(release: EarlierRelease): Promise<void> {
       return upgraded.has(nodeId) ? 'dist/pyralog.js' : earlierProgram;
     },
   });
-  const directories = hasTable(release) ? fleet.nodeIds.map((nodeId) => fleet.directory(nodeId)) : [];
+  const directories = isLast(release) ? fleet.nodeIds.map((nodeId) => fleet.directory(nodeId)) : [];
   for (const directory of directories) mkdirSync(directory);
   const volumes = directories.filter((directory) => maybeMount(directory, DISK_MIB));
   if (volumes.length < directories.length) {

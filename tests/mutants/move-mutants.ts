@@ -135,14 +135,6 @@ export const MOVE_MUTANTS: readonly Mutant[] = [
     simulation: cluster,
   },
   {
-    name: 'a broker of an older release joins a cluster whose replicas move',
-    rule: 'only checked data is used',
-    file: 'src/metadata/controller/releases.ts',
-    find: 'olderLevel !== undefined && isNewest',
-    replace: 'false',
-    simulation: controller,
-  },
-  {
     name: 'a coordinator keeps the log that has moved away',
     rule: 'progress after every fault',
     file: 'src/broker/hosted-topics.ts',

@@ -277,7 +277,7 @@ test('a journal write of version 1 is refused with its version and what to do', 
     disk.put(file, bytes);
   }
   expect(() => openStore(disk, queue, { journal: JOURNAL })).toThrow(
-    /^journal-\d has format version 1, this program supports version 2 and later: start release 0\.1\.0 with/,
+    /^journal-\d has format version 1, .*: start the version that wrote it/,
   );
 });
 

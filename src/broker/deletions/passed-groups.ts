@@ -10,7 +10,6 @@ import { type DeletedOffsets, type OffsetRange, PARTITIONS_NAMED_MAX, rangesText
 /** The offsets that a leader has deleted from one topic, and why. The receiver warns of its groups that had not read them. */
 const recordsDeletedNotice = peerNotice({
   name: 'records-deleted',
-  since: '0.6.0',
   body: json<DeletedOffsets>(),
 });
 

@@ -17,7 +17,6 @@ import {
   planMoves,
 } from '../../metadata/controller/balance';
 import { isCordoned } from '../../metadata/cordoned';
-import { servesMoves } from '../../metadata/features';
 import { isMoving, targetOf } from '../../metadata/transitions';
 import type { Metadata, Reassignment } from '../../metadata/types';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
@@ -116,7 +115,7 @@ export class Balancer {
     this.#timer = null;
     this.#isHurried = false;
     if (isController()) this.#rackWarnings.check(metadata());
-    if (!isController() || !servesMoves(metadata().image.features)) return this.#wait(false);
+    if (!isController()) return this.#wait(false);
     const brokers = this.#brokers();
     const takerIds = brokers.filter(({ isAlive, isLeaving }) => isAlive && !isLeaving).map(({ id }) => id);
     this.#missingReplicas.find(takerIds, (factors) => {

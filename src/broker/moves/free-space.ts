@@ -12,7 +12,6 @@ import type { Logger } from '../../telemetry/logger';
 /** Measures the size and the free space of the receiver's disk. */
 const spaceCall = peerCall({
   name: 'balance.space',
-  since: '0.2.0',
   request: noBody,
   response: json<DiskSpace>(),
 });
@@ -62,7 +61,7 @@ export class FreeSpace {
     for (const { timer } of this.#lanes.values()) timer?.cancel();
   }
 
-  /** Both sizes are -1 if the broker does not respond, runs an older release or cannot tell. */
+  /** Both sizes are -1 if the broker does not respond or cannot tell. */
   measure(nodeId: number, done: (space: DiskSpace) => void): void {
     const { host, peers } = this.#options;
     if (nodeId === peers.self.nodeId)

@@ -19,7 +19,6 @@ export type Factors = ReadonlyMap<string, ReadonlyMap<number, number>>;
 /** Returns the replication factors that the receiver has configured for internal topics. */
 const factorsCall = peerCall({
   name: 'balance.internal-factors',
-  since: '0.2.0',
   request: noBody,
   response: json<readonly (readonly [topicName: string, factor: number])[]>(),
 });

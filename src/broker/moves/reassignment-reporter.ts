@@ -7,7 +7,6 @@ import { ErrorCode } from '../../../protocol';
 import { isIndispensable } from '../../../raft';
 import type { Host, Timer } from '../../host/host';
 import type { ReplicaReport } from '../../metadata/controller/reassignments';
-import { servesMoves } from '../../metadata/features';
 import type { BrokerMetadata } from '../../metadata/log/metadata';
 import { AS_CREATED, hostsOf, isSettled, targetOf } from '../../metadata/transitions';
 import type { PartitionImage } from '../../metadata/types';
@@ -145,7 +144,7 @@ export class ReassignmentReporter {
 
   /** Returns whether the replica needs another check even if no event occurs. */
   #look(replica: PartitionReplica): boolean {
-    const { metadata, nodeId } = this.#options;
+    const { nodeId } = this.#options;
     const partition = this.#imageOf(replica);
     if (partition === undefined) return false;
     if (!hostsOf(partition).includes(nodeId)) {
@@ -163,8 +162,7 @@ export class ReassignmentReporter {
       (isStranded || this.#isBlocked(replica, member.node)) &&
       this.#mayContinueAlone(replica) &&
       !awaitsSurvivor(replica, partition, nodeId) &&
-      (permit === null || permit.nodeId === nodeId) &&
-      servesMoves(metadata().image.features)
+      (permit === null || permit.nodeId === nodeId)
     ) {
       const { topicId, index } = replica;
       this.#step(replica, (over) =>

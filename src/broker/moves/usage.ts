@@ -28,7 +28,6 @@ interface Sample extends Usage {
 /** Returns the size and the traffic of the partitions that the receiver leads. */
 const usageCall = peerCall({
   name: 'balance.usage',
-  since: '0.1.0 (8038d06)',
   request: noBody,
   response: json<readonly Row[]>(),
 });

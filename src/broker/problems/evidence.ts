@@ -17,8 +17,7 @@ export interface Reader extends ProblemClient {
   readonly topic: string;
   readonly bytes: number;
   readonly isConnected: boolean;
-  /** Releases before 0.7.0 leave out this field and the next. */
-  readonly readsCommitted?: boolean;
+  readonly readsCommitted: boolean;
   /** It has received the records at this offset `count` times in a row. */
   readonly repeated?: { readonly index: number; readonly offset: number; readonly count: number };
 }
@@ -36,14 +35,12 @@ export interface Evidence {
   /** Of the topics in the query. */
   readonly readers: readonly Reader[];
   readonly starts: readonly FreshStart[];
-  /** Always empty. Release 0.6.0 expects it. */
-  readonly resumptions: readonly never[];
   /** No limit has left a reader out. */
   readonly hasAllReaders?: boolean;
   /** The addresses of the query from which a client has got beyond the bootstrap, each with the listener. */
   readonly reached: readonly (readonly [address: string, listener: string])[];
-  /** The clients with an id of the query whose requests have just failed. Releases before 0.7.0 leave it out. */
-  readonly failing?: readonly ProblemClient[];
+  /** The clients with an id of the query whose requests have just failed. */
+  readonly failing: readonly ProblemClient[];
   /** Every broker has responded. */
   readonly isComplete: boolean;
 }
@@ -51,7 +48,6 @@ export interface Evidence {
 /** Asks a broker which clients read some topics, which have just had errors, and whether clients from some addresses have reached it. */
 const evidenceCall = peerCall({
   name: 'clients.evidence',
-  since: '0.6.0',
   request: json<EvidenceQuery>(),
   response: json<Evidence>(),
 });
@@ -94,10 +90,9 @@ export class EvidenceSource {
         done({
           readers: parts.flatMap(({ readers }) => readers),
           starts: parts.flatMap(({ starts }) => starts),
-          resumptions: [],
           hasAllReaders: parts.every(({ hasAllReaders }) => hasAllReaders),
           reached: parts.flatMap(({ reached }) => reached),
-          failing: parts.flatMap(({ failing = [] }) => failing),
+          failing: parts.flatMap(({ failing }) => failing),
           isComplete: parts.length > others.length,
         });
       });
@@ -136,7 +131,6 @@ export class EvidenceSource {
       readers,
       hasAllReaders,
       starts,
-      resumptions: [],
       reached: [...reached.values()],
       failing,
       isComplete: true,

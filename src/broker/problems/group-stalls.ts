@@ -138,7 +138,7 @@ export interface StandingGroup {
 /** For partitions that have an owner, and have stood still for `STILL_MS`. */
 export function standingPartition(group: StandingGroup, stalls: readonly Stall[]): Finding | null {
   const readers = [...new Set(group.clients.flatMap(group.readersOf))];
-  for (const { address, clientId, readsCommitted = true, repeated, topic, user } of readers) {
+  for (const { address, clientId, readsCommitted, repeated, topic, user } of readers) {
     if (repeated === undefined || repeated.count < REPEATS_MIN) continue;
     const stall = stalls.find((one) => one.topic === topic && one.index === repeated.index);
     // Without a committed offset to compare, every reader that could be the group's must be at that offset.

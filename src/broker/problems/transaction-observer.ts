@@ -69,7 +69,7 @@ export class TransactionObserver implements Observer {
       for (const transaction of transactions) {
         const { startTimeMs, state, timeoutMs, transactionalId } = transaction;
         const topic = topicsOf(transaction).find((name) =>
-          readers.some((one) => one.topic === name && one.isConnected && one.readsCommitted !== false),
+          readers.some((one) => one.topic === name && one.isConnected && one.readsCommitted),
         );
         if (state !== 'Ongoing' || topic === undefined) continue;
         const openMs = this.watch.broker.host.brokerTime.nowMs() - startTimeMs;

@@ -25,19 +25,11 @@ function resultOf({ findings, replicaCount }: VerifiedPartition): Result {
   return findings.some(({ kind }) => kind === 'damaged') ? 'damaged' : 'incomplete';
 }
 
-/** Checks skipped because of a limit or an older broker. The entries were compared, so the command does not fail. */
-function omissionsOf(all: readonly VerifiedPartition[]): string[] {
-  const subject = 'Transactions, producers and last values were not checked';
-  const nodeIds = [...new Set(all.flatMap(({ olderNodeIds = [] }) => olderNodeIds))].sort(
-    (one, other) => one - other,
+/** Checks skipped because of a limit. The entries were compared, so the command does not fail. */
+const omissionsOf = (all: readonly VerifiedPartition[]): string[] =>
+  all.flatMap(({ partition, topic, unchecked = [] }) =>
+    unchecked.map((message) => `${topic}-${partition}: ${message}`),
   );
-  const omissions = nodeIds.map((nodeId) => `${subject} on node ${nodeId}: it runs an older release`);
-  if (all.some(({ findings, olderNodeIds }) => findings.length === 0 && olderNodeIds === undefined))
-    omissions.push(`${subject}: the bootstrap server runs an older release`);
-  for (const { partition, topic, unchecked = [] } of all)
-    omissions.push(...unchecked.map((message) => `${topic}-${partition}: ${message}`));
-  return omissions;
-}
 
 export async function verify({ cluster, line, show }: Session, topics: readonly string[]): Promise<void> {
   const all = await verifyReplicas(cluster, topics);

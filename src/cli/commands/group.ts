@@ -101,9 +101,7 @@ async function describe(session: Session, names: readonly string[]): Promise<voi
     }
   }
   const described = groups.map(toOutput);
-  // `places` is the earlier name of `partitions`.
-  const json = described.map((one) => ({ ...one, places: one.partitions }));
-  await session.show(json, async () => {
+  await session.show(described, async () => {
     for (const [at, { group, state, protocol, members, partitions }] of described.entries()) {
       if (at > 0) await session.line('');
       const lag = groups[at]!.totalLag;

@@ -176,7 +176,7 @@ async function printMemory(memory: MemoryReport | null, withTables: boolean): Pr
   for (const warning of memory?.warnings ?? []) tell(`warning: ${printable(warning)}\n`);
   if (!withTables) return;
   if (memory === null)
-    return tell('The memory report needs Describe on the cluster, and a Pyralog broker newer than 0.2.0.\n');
+    return tell('The memory report needs Describe on the cluster, and a broker of Pyralog.\n');
   const rows = memory.tables.map((one) => [
     one.name,
     one.usedBytes,

@@ -37,8 +37,8 @@ export function valueError(
     if (value === '' && emptyMeanings.has(option.name))
       warn(`${written} has an empty value, ${emptyMeanings.get(option.name)}`);
     if (option.type !== 'number') continue;
-    // An unset shell variable thus chooses a free port or partition 0, which some scripts intend.
-    if (text.trim() === '' && value === 0) warn(`${written} has an empty value, which is read as 0`);
+    // yargs reads an unset shell variable as 0, which would choose partition 0 or a free port.
+    if (text.trim() === '') return `${written} has an empty value: expected a number`;
     const numbers: readonly unknown[] = Array.isArray(value) ? value : [value];
     if (fractions.includes(option.name)) {
       if (numbers.some(Number.isNaN)) return `${written} ${text}: expected a number`;

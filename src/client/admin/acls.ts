@@ -164,7 +164,7 @@ export function aclMistake(acl: Acl): string | null {
   if (/^user:/i.test(principal) && !principal.startsWith('User:'))
     return `${principal} matches no client, because the type is case-sensitive: write User:${principal.slice('User:'.length)}`;
   if (!ACL_HOST.test(host)) return `--host ${host} matches no client: use an IP address, a CIDR range or '*'`;
-  // Such an ALLOW opens nothing, and scripts for earlier releases may add it beside ACLs that work.
+  // Such an ALLOW opens nothing, so a script may go on to add the ACLs that work.
   const unmatched = permission === 'DENY' ? unmatchedPart(acl) : null;
   if (unmatched !== null) return unmatched;
   return resourceType === 'TOPIC' && name.endsWith('*') && (name !== '*' || patternType === 'PREFIXED')

@@ -118,7 +118,7 @@ export async function gatherEvents(
 
 /**
  * Worst first, and only what the client's principal may see. `missingBrokers` did not respond at their advertised
- * address, or their release is before 0.6.0.
+ * address.
  *
  * @throws BrokerConnectionError
  */

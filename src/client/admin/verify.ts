@@ -19,8 +19,7 @@ export interface VerifiedPartition {
   /** Summed over the replicas, up to the first finding. */
   sizeBytes: number;
   findings: VerifyFinding[];
-  /** See `VerifyStep`. Absent if no derived state was compared. */
-  olderNodeIds?: number[] | undefined;
+  /** See `VerifyStep`. */
   unchecked?: string[] | undefined;
   /** Begins at the first step that had a finding. */
   rest: VerifyRange | null;
@@ -37,7 +36,7 @@ async function request<Name extends 'verify-topics' | 'verify-step'>(
   if (report === undefined)
     throw new BrokerConnectionError(
       'UNSUPPORTED',
-      'Nothing was compared: the bootstrap server is not Pyralog, or runs an older release',
+      'Nothing was compared: the bootstrap server is not Pyralog',
     );
   if (report === null)
     throw new ResponseError(
@@ -57,7 +56,6 @@ async function verifyRest(cluster: Cluster, verified: VerifiedPartition): Promis
     for (const finding of step.findings)
       findings.set(`${finding.kind} ${finding.subject} ${finding.nodeIds}`, finding);
     verified.replicaCount = step.replicaCount;
-    verified.olderNodeIds = step.olderNodeIds;
     verified.unchecked = step.unchecked;
     range = step.rest;
     if (findings.size > 0) continue;

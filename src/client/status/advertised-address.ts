@@ -13,7 +13,7 @@ export interface WrongAddress {
 }
 
 /**
- * null if the address is right, and also if that is unknown: the broker is an older release, or is too slow to tell.
+ * null if the address is right, and also if that is unknown: the broker is not Pyralog, or is too slow to tell.
  *
  * @param connection  To a bootstrap server.
  * @throws BrokerConnectionError  of `connection`

@@ -60,7 +60,7 @@ export function withDebeziumVariables(image: ImageSettings, sources: ContainerSo
   if (/^\d{1,9}$/.test(id) && suitsVoters && !isGiven('node.id') && !isGiven('broker.id'))
     set('node.id', id, idVariable);
   const clusterId = sources.variables.get('CLUSTER_ID') ?? '';
-  // Earlier releases ignored it here, so a new node must be able to join a cluster that has another id.
+  // A cluster may have been founded without it, so a new node must be able to join a cluster that has another id.
   if (clusterId.trim() !== '' && !['cluster.id', 'initial.cluster.id', 'zookeeper.connect'].some(isGiven))
     set('initial.cluster.id', clusterId, 'CLUSTER_ID');
   const ofClients = listElements(settings.get('listeners') ?? 'PLAINTEXT://:9092').filter(

@@ -2,16 +2,15 @@
  * Locks a data directory. The locks are inside it, so the spelling of its path does not matter. An owner takes both kinds,
  * and needs at least one: the file lock works on file systems without sockets, and the socket works without native code.
  * Two processes exclude each other only if they have a kind in common. Between machines only the file lock works, and only
- * if the network file system supports locks. Releases before 0.3.0 know only the socket.
+ * if the network file system supports locks.
  */
 import { createHash } from 'node:crypto';
 import { realpathSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { lockFile } from './file-lock';
 import { whenReleased } from './held-files';
 import type { LockAttempt } from './lock-attempt';
-import { lockSocket, probe, SOCKET_PATH_SIZE_BYTES_MAX } from './socket-lock';
+import { lockSocket } from './socket-lock';
 
 export class DirectoryLockedError extends Error {
   override readonly name = 'DirectoryLockedError';
@@ -53,18 +52,11 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const real = realPathOf(resolve(directory));
   try {
     const file = join(real, 'lock.file');
-    const ownSocket = isWindows ? socketNamedAfter(real) : socketIn(real);
     if (!isWindows) keep(await lockReleasedFile(file));
-    const socket = keep(await lockSocket(ownSocket));
+    const socket = keep(await lockSocket(isWindows ? pipeNamedAfter(real) : join(real, 'lock')));
     // On Windows the pipe comes first: it shows an owner at once, whereas a held file is waited for.
     if (isWindows) keep(await lockReleasedFile(file));
     if (socket.outcome === 'unavailable' && held.length === 0) throw socket.error;
-
-    const spellings = [real, resolve(directory)];
-    for (const path of new Set(spellings.flatMap(earlierSockets)))
-      if (path !== ownSocket) keep(await lockSocket(path));
-    for (const spelling of spellings)
-      if (await hasTruncatedSocket(spelling)) throw new DirectoryLockedError(directory);
     return { release };
   } catch (error) {
     release();
@@ -92,29 +84,7 @@ function realPathOf(directory: string): string {
   }
 }
 
-const socketIn = (directory: string): string => join(directory, 'lock');
-
-function socketNamedAfter(directory: string): string {
+function pipeNamedAfter(directory: string): string {
   const digest = createHash('sha256').update(directory).digest('hex').slice(0, 32);
-  return isWindows ? `\\\\.\\pipe\\pyralog-${digest}` : join(tmpdir(), `pyralog-${digest}.lock`);
-}
-
-/** The sockets outside a directory on which a release before 0.3.0 may listen. */
-function earlierSockets(directory: string): readonly string[] {
-  if (!isWindows)
-    return socketIn(directory).length > SOCKET_PATH_SIZE_BYTES_MAX ? [socketNamedAfter(directory)] : [];
-  const drives = [directory[0]!.toUpperCase(), directory[0]!.toLowerCase()];
-  return drives.map((drive) => socketNamedAfter(drive + directory.slice(1)));
-}
-
-/**
- * Those releases compared the limit with characters instead of bytes, and Node before 24 truncates a longer address. This
- * release does not listen there, because neighbouring directories can have the same truncated address.
- */
-async function hasTruncatedSocket(directory: string): Promise<boolean> {
-  const path = socketIn(directory);
-  const truncatedAboveBytes = process.platform === 'linux' ? 108 : 104;
-  if (isWindows || path.length > SOCKET_PATH_SIZE_BYTES_MAX || Buffer.byteLength(path) <= truncatedAboveBytes)
-    return false;
-  return (await probe(path).catch(() => 'missing')) === 'alive';
+  return `\\\\.\\pipe\\pyralog-${digest}`;
 }

@@ -3,7 +3,6 @@ import { ErrorCode } from '../../../protocol';
 import { isRange, parseRange } from '../../security/authorizer/hosts';
 import { AclCode, aclKey, filterProblem, isOperation, isResourceType, matchesFilter } from '../acl-filter';
 import { refused } from '../api-error';
-import { supportsAclRanges, UPGRADE_ADVICE } from '../features';
 import type { ClusterImage } from '../image';
 import type { MetadataRecord } from '../records';
 import { randomUuid } from '../topic-id';
@@ -24,7 +23,7 @@ export function createAcls(
   const response = acls.map((acl): Result => {
     const problem = problemOf(acl);
     if (problem !== null) return refused(ErrorCode.INVALID_REQUEST, problem);
-    const hostError = checkHost(acl.host, image);
+    const hostError = checkHost(acl.host);
     if (hostError !== null) return hostError;
     const key = aclKey(acl);
     if (!image.aclsByKey.has(key) && !added.has(key))
@@ -107,11 +106,10 @@ function problemOf(acl: NewAcl): string | null {
   return principal.includes(':') ? null : `The principal ${principal} has no type: write User:${principal}`;
 }
 
-function checkHost(host: string, { features }: ClusterImage): Result | null {
+function checkHost(host: string): Result | null {
   if (host === '')
     return refused(ErrorCode.INVALID_REQUEST, 'The host must not be empty: write * for all hosts');
   if (!isRange(host)) return null;
-  if (!supportsAclRanges(features)) return refused(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
   const range = parseRange(host);
   return typeof range === 'string'
     ? refused(ErrorCode.INVALID_REQUEST, `Invalid CIDR notation '${host}': ${range}`)

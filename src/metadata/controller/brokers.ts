@@ -5,7 +5,7 @@ import type { BrokerConfig } from '../../config/broker-config';
 import { namedHost } from '../../config/listeners';
 import { controllerEndpointName, INTER_BROKER_ENDPOINT, PEER_LISTENER } from '../../config/quorum';
 import { refused } from '../api-error';
-import { initialFeatureLevels, SHARE_VERSION } from '../features';
+import { initialFeatureLevels, METADATA_VERSION, METADATA_VERSION_LEVEL } from '../features';
 import type { MetadataRecord } from '../records';
 import { type RetentionStatement, statementRecords } from '../stated-retention';
 import type { BrokerImage, EndpointImage, Result } from '../types';
@@ -17,7 +17,6 @@ export interface BrokerRegistration {
   readonly endpoints: readonly EndpointImage[];
   readonly rack: string | null;
   /** See `BrokerImage`. */
-  readonly olderLevel?: number | undefined;
   readonly olderShareLevel?: number | undefined;
   readonly olderMirrorLevel?: number | undefined;
   readonly isControllerOnly?: boolean | undefined;
@@ -45,14 +44,13 @@ export function registerBroker(
   const known = state.image.nodes.get(request.id);
   const registration = withKnownPeerHost(request, known);
   const stated = retention === undefined ? [] : statementRecords(state.image, request.id, retention);
+  const records = raisedMetadataVersion(state.image.features);
   if (known !== undefined && saysTheSame(known, registration)) {
-    return { records: stated, response: { epoch: known.epoch } };
+    return { records: [...records, ...stated], response: { epoch: known.epoch } };
   }
-  const records: MetadataRecord[] = [];
   if (state.image.features.size === 0) {
     for (const [name, highest] of initialFeatureLevels) {
-      const supported = name === SHARE_VERSION ? (request.olderShareLevel ?? highest) : highest;
-      const level = Math.min(supported, firstLevels.get(name) ?? supported);
+      const level = firstLevels.get(name) ?? highest;
       if (level > 0) records.push({ kind: 'feature-level', name, level });
     }
     // An imported user keeps the password that it had in Kafka.
@@ -63,6 +61,14 @@ export function registerBroker(
   const epoch = nextOffset + records.length;
   records.push({ kind: 'register-broker', broker: { ...registration, epoch, isFenced: false } }, ...stated);
   return { records, response: { epoch } };
+}
+
+/** The first release stored level 30. Every node that can link to this one supports the present level. */
+function raisedMetadataVersion(features: ReadonlyMap<string, number>): MetadataRecord[] {
+  const level = METADATA_VERSION_LEVEL;
+  return (features.get(METADATA_VERSION) ?? level) < level
+    ? [{ kind: 'feature-level', name: METADATA_VERSION, level }]
+    : [];
 }
 
 /**
@@ -120,7 +126,6 @@ function saysTheSame(known: BrokerImage, registration: BrokerRegistration): bool
     !known.isFenced &&
     known.incarnation === registration.incarnation &&
     known.rack === registration.rack &&
-    known.olderLevel === registration.olderLevel &&
     known.olderShareLevel === registration.olderShareLevel &&
     known.olderMirrorLevel === registration.olderMirrorLevel &&
     known.isControllerOnly === registration.isControllerOnly &&

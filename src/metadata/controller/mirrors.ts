@@ -11,16 +11,10 @@ import {
   mirrorSourceKeys,
 } from '../../config/mirror-config';
 import { type ApiError, refused } from '../api-error';
-import {
-  MIRROR_VERSION,
-  MIRROR_VERSION_LEVEL,
-  SHARE_VERSION,
-  SHARE_VERSION_LEVEL,
-  supportsMirrors,
-} from '../features';
+import { MIRROR_VERSION, MIRROR_VERSION_LEVEL, supportsMirrors } from '../features';
 import { configsOf } from '../image';
 import type { MetadataRecord } from '../records';
-import type { AlteredResource, BrokerImage, GrownTopic, MetadataImage, TopicImage } from '../types';
+import type { AlteredResource, GrownTopic, MetadataImage, TopicImage } from '../types';
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -80,11 +74,6 @@ export function mirrorLevelRecords(
 function planDefinition(image: MetadataImage, { changes, name }: AlteredResource): Settings | ApiError {
   const state = stateOf(image, name);
   if (state === 'promoting') return invalid(`Mirror ${name} is being promoted.`);
-  // The first mirror rules out a downgrade, so the operator must have completed the upgrade.
-  if (!supportsMirrors(image.features) && (image.features.get(SHARE_VERSION) ?? 0) < SHARE_VERSION_LEVEL)
-    return invalid(
-      `Mirrors need ${MIRROR_VERSION} ${MIRROR_VERSION_LEVEL}, which older releases cannot read. When all brokers run this one: pyralog cluster upgrade`,
-    );
   if (state === 'promoted')
     return invalid(`Mirror ${name} is promoted: choose another name, or remove it first.`);
   const before = configsOf(image, MIRROR_RESOURCE_TYPE, name);
@@ -156,19 +145,5 @@ export function checkMirroredPartitions(
   return refused(
     ErrorCode.POLICY_VIOLATION,
     `Mirror ${mirror} copies the partitions of ${name} from its source: add them there.`,
-  );
-}
-
-/** For mirrors that were defined before they had a feature level: all brokers with `share.version` 2 could read them. */
-export function checkBrokerMirrors(
-  broker: BrokerImage,
-  { resources }: Pick<MetadataImage, 'resources'>,
-): ApiError | null {
-  if (broker.olderShareLevel === undefined) return null;
-  const mirror = [...resources.values()].find(({ type }) => type === MIRROR_RESOURCE_TYPE);
-  if (mirror === undefined) return null;
-  return refused(
-    ErrorCode.UNSUPPORTED_VERSION,
-    `Broker ${broker.id} runs an older release, which does not support mirror ${mirror.name}.`,
   );
 }

@@ -109,8 +109,7 @@ function replicasOf(
   const replicationFactor = targetOf(topic.partitions[0]!).length;
   if (assignments === null) {
     const brokers = placeable(uncordonedBrokers(image), config, replicationFactor, isUnfit);
-    if (!canPlace(brokers, replicationFactor, image.features))
-      return tooFewBrokers(replicationFactor, brokers);
+    if (!canPlace(brokers, replicationFactor)) return tooFewBrokers(replicationFactor, brokers);
     const start = random.below(brokers.length) + brokers.length * count;
     return placeElectable(brokers, newCount, replicationFactor, start, reaches);
   }

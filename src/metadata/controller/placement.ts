@@ -3,7 +3,6 @@ import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import { type ApiError, refused } from '../api-error';
-import { servesMoves } from '../features';
 import { minorityOf, type RackedBroker, Racks } from '../racks';
 
 export interface PlacementBroker extends RackedBroker {
@@ -25,12 +24,8 @@ export function replicasMax(brokers: readonly PlacementBroker[]): number {
  * Like `replicasMax`, but a pair needs only one available broker, which gets the permit of
  * docs/internals/decisions/0020-two-replicas.md.
  */
-export function canPlace(
-  brokers: readonly PlacementBroker[],
-  replicationFactor: number,
-  features: ReadonlyMap<string, number>,
-): boolean {
-  const mayLeadAlone = replicationFactor === 2 && brokers.length >= 2 && servesMoves(features);
+export function canPlace(brokers: readonly PlacementBroker[], replicationFactor: number): boolean {
+  const mayLeadAlone = replicationFactor === 2 && brokers.length >= 2;
   return replicasMax(brokers) >= (mayLeadAlone ? 1 : replicationFactor);
 }
 

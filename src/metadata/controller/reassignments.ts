@@ -4,7 +4,6 @@ import { ErrorCode } from '../../../protocol';
 import type { LogPosition } from '../../../raft';
 import { type ApiError, refused } from '../api-error';
 import { isCordoned } from '../cordoned';
-import { servesMoves, UPGRADE_ADVICE } from '../features';
 import type { MetadataRecord } from '../records';
 import { AS_CREATED, hostsOf, isMoving, originOf, partitionRecord, targetOf, without } from '../transitions';
 import type { Metadata, MetadataImage, PartitionImage, Reassignment, Result } from '../types';
@@ -38,8 +37,7 @@ export function reassign(
     if (target.join() === targetOf(partition).join()) {
       if (next.wantedFactor === partition.wantedFactor) records.delete(partition);
       else records.set(partition, partitionRecord(topic.id, next));
-    } else if (!servesMoves(image.features)) return refused(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
-    else records.set(partition, partitionRecord(topic.id, retargeted(next, target)));
+    } else records.set(partition, partitionRecord(topic.id, retargeted(next, target)));
     return { errorCode: ErrorCode.NONE, errorMessage: null };
   });
   return { records: [...records.values()], response };

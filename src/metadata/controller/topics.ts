@@ -6,7 +6,6 @@ import { checkTopicConfigs } from '../../config/topic-config';
 import type { MutationOrigin } from '../../quotas/client-quotas';
 import { type ApiError, refused } from '../api-error';
 import { uncordonedBrokers } from '../cordoned';
-import { servesMoves } from '../features';
 import { factorKeyOf } from '../internal-topics';
 import type { MetadataRecord } from '../records';
 import { checkSchemasPartitions } from '../schemas-topic';
@@ -119,12 +118,6 @@ function planTopic(
   const tooMany = checkSchemasPartitions(topic.name, replicas.length, state.image);
   if (tooMany !== null) return tooMany;
   const partitions = replicas.map((nodeIds, index) => ({ index, replicas: nodeIds }));
-  if (partitions[0]!.replicas.length === 2 && !servesMoves(state.image.features)) {
-    notices.push(
-      `Topic '${topic.name}' has two replicas under a majority rule: it stops when either of them does. ` +
-        'Three replicas survive the loss of one.',
-    );
-  }
   const isTaken = (id: string): boolean => state.image.topicsById.has(id);
   const factor = Math.max(factorOf(topic, context.config), topic.wantedFactor ?? 0);
   const grows = !isAssigned && factor > replicas[0]!.length && factorKeyOf(topic.name, state.image) === null;
@@ -190,7 +183,7 @@ function chooseReplicas(
   const brokers = placeable(uncordonedBrokers(state.image), config, wanted, isUnfit);
   const possible = replicasMax(brokers);
   let replicationFactor = wanted;
-  if (!canPlace(brokers, wanted, state.image.features)) {
+  if (!canPlace(brokers, wanted)) {
     const ownKey = factorKeyOf(topic.name, state.image);
     const key = topic.replicationFactor === -1 ? 'default.replication.factor' : ownKey;
     // A default suits any number of brokers, so the user has nothing to correct.

@@ -1,7 +1,6 @@
 /** Controller operation that restarts a partition whose replicas have all lost their disks. */
 import { ErrorCode } from '../../../protocol';
 import { refused } from '../api-error';
-import { servesMoves, UPGRADE_ADVICE } from '../features';
 import { ELECTIONS_UNHEARD_MAX } from '../strays';
 import { AS_CREATED, originOf, partitionRecord } from '../transitions';
 import type { Result } from '../types';
@@ -30,7 +29,6 @@ export function restartPartition(
   const partition = topic?.partitions[index];
   if (topic === undefined || partition === undefined)
     return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'The topic was deleted.');
-  if (!servesMoves(image.features)) return reject(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
   const { transition = AS_CREATED } = partition;
   const origin = originOf(partition);
   if (transition.epoch !== epoch || !origin.every((nodeId) => image.brokers.has(nodeId)))

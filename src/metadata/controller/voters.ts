@@ -1,7 +1,6 @@
 /** Controller operations on the voters of the metadata log (KIP-853). */
 import { ErrorCode } from '../../../protocol';
 import { refused } from '../api-error';
-import { servesMoves, UPGRADE_ADVICE } from '../features';
 import { without } from '../transitions';
 import type { Result, VoterChange } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
@@ -24,7 +23,6 @@ export function changeVoter(
     lacksVote,
   }: Pick<ControllerContext, 'config' | 'configuredVoterIds' | 'isAlive' | 'lacksVote'>,
 ): ControllerOutcome<Result> {
-  if (!servesMoves(image.features)) return refuse(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
   const isLost = (id: number): boolean => !isAlive(id) && lacksVote?.(id) === true;
   const listed = image.voterIds ?? configuredVoterIds;
   // If all voters were lost, `cluster recover` has given this node a vote that no list records yet.

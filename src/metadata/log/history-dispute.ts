@@ -1,7 +1,7 @@
 /**
  * Notices that the cluster has two histories of its metadata (docs/internals/decisions/0022-rollbacks.md). An only voter
  * that was restored is elected by itself, so its word proves nothing. The nodes with the newer history show it: they reach
- * the controller, but do not follow it. Every release reports both in its fitness status.
+ * the controller, but do not follow it. Both show in their fitness status.
  */
 import type { Fitness } from '../../cluster/fitness';
 import { cannotWrite } from '../../telemetry/unfit-reasons';

@@ -16,7 +16,6 @@ type Change = readonly [subject: string, endOffset: number];
 /** The metadata offsets of the last changes that the sender knows of: all after a new contact, and then the new ones. */
 const changesNotice = peerNotice({
   name: 'metadata.changes',
-  since: '0.6.0',
   body: json<readonly Change[]>(),
 });
 
@@ -57,7 +56,7 @@ export class ReportedLag implements MetadataLag {
   readonly #options: ReportedLagOptions;
   /** The end offset of each subject. */
   readonly #changes = new Map<string, number>();
-  /** By node id, the boot id of the last process that has reported. Releases up to 0.5.0 do not. */
+  /** By node id, the boot id of the last process that has reported. */
   readonly #reporters = new Map<number, string>();
   /** Of this broker's image. */
   #endOffset = 0;

@@ -36,7 +36,6 @@ const relayedCodec: Codec<Relayed> = {
 /** Partitions that a third node leads, to which the receiver has no link. */
 export const relayedNotice = peerNotice({
   name: 'metadata.leaders-relayed',
-  since: '0.3.0',
   body: relayedCodec,
 });
 

@@ -62,7 +62,7 @@ export class LostNodes {
     this.#pings.set(nodeId, ping);
     pingCall.send(peers, nodeId, null, PING_TIMEOUT_MS, (error, _response) => {
       if (!ping.isPending) return;
-      // An earlier release rejects the ping, which proves as much as a response.
+      // A starting node rejects the ping, which proves as much as a response.
       if (error !== null && !error.isUnsupported && error.code !== 'TIMED_OUT') this.onLeaving(nodeId);
       this.#endPing(nodeId);
     });

@@ -6,13 +6,7 @@ import type { Fitness } from '../../cluster/fitness';
 import type { PeerIdentity, Peers } from '../../cluster/types';
 import type { BrokerRegistration } from '../controller/brokers';
 import type { PartitionName } from '../controller/changes';
-import {
-  FIRST_RELEASE_LEVEL,
-  FIRST_SHARE_LEVEL,
-  METADATA_VERSION_LEVEL,
-  MIRROR_VERSION_LEVEL,
-  SHARE_VERSION_LEVEL,
-} from '../features';
+import { METADATA_VERSION_LEVEL, MIRROR_VERSION_LEVEL, SHARE_VERSION_LEVEL } from '../features';
 import type { LeaderNotice, LeaderTable } from '../leaders';
 import type { QuorumImage, Result } from '../types';
 import { LeaderRelay } from './leader-relay';
@@ -243,17 +237,11 @@ export class MetadataLink implements MetadataPeers {
 
   /** An endpoint without a host gets the address from which the broker connected. */
   #addressed(from: PeerIdentity, decision: Decision): BrokerRegistration {
-    const {
-      level = FIRST_RELEASE_LEVEL,
-      mirrorLevel = 0,
-      request,
-      shareLevel = FIRST_SHARE_LEVEL,
-    } = decision;
+    const { mirrorLevel, request, shareLevel } = decision;
     const registration = request as BrokerRegistration;
     const address = this.#peers.peer(from.nodeId)?.remoteAddress ?? '';
     return {
       ...registration,
-      olderLevel: level < METADATA_VERSION_LEVEL ? level : registration.olderLevel,
       olderShareLevel: shareLevel < SHARE_VERSION_LEVEL ? shareLevel : registration.olderShareLevel,
       olderMirrorLevel: mirrorLevel < MIRROR_VERSION_LEVEL ? mirrorLevel : registration.olderMirrorLevel,
       endpoints: registration.endpoints.map((one) => (one.host === '' ? { ...one, host: address } : one)),

@@ -29,13 +29,7 @@ export async function problemsOfDeletions(
   const names = someOf(gaps.map(({ at }) => partitionName(at)));
   warn(`The oldest records of ${names} were deleted during the backup, and are left out`);
   const gapsByKey = new Map(gaps.map((gap) => [partitionKey(gap.at), gap]));
-  // Brokers before 0.5.0 do not suspend the pruning of share states.
-  const problems = gaps
-    .filter(({ at }) => at.topic === SHARE_STATE_TOPIC_NAME)
-    .map(
-      ({ at }) =>
-        `${partitionName(at)} was pruned during the backup, and may lack the positions of share groups. Run the backup again`,
-    );
+  const problems: string[] = [];
   for (const log of saved.filter(({ topic }) => topic === CONSUMER_OFFSETS_TOPIC_NAME)) {
     for (const one of (await replayGroups(savedBatches(folder, log), () => false)).offsets) {
       const gap = gapsByKey.get(partitionKey(one));

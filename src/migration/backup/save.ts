@@ -8,7 +8,7 @@ import type { SavedBackup } from '../../data-dir/backup';
 import { inParallel, transfersAtOnce } from '../../data-dir/files';
 import { schemaIdMaxOf } from '../../data-dir/rewound-start';
 import { buildDirectory, removeTree } from '../../data-dir/staging';
-import { highestFloors, NO_FLOORS, storedFloors } from '../../host/id-floors';
+import { highestFloors, NO_FLOORS } from '../../host/id-floors';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../metadata/internal-topics';
 import { encodeMetadataRecord } from '../../metadata/records';
 import { SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
@@ -71,7 +71,7 @@ export function backUpCluster(
       createdMs,
       clusterId,
       voterIds,
-      floors: storedFloors(floors),
+      floors,
       coordinatorEpochs: copies.coordinatorEpochs,
       records,
       omittedSettings,

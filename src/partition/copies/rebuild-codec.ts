@@ -23,7 +23,7 @@ interface StepHead {
   readonly isWhole: boolean;
 }
 
-/** What a copy will contain. Leaders before 0.4.0 do not send it. */
+/** What a copy will contain. */
 export interface CopyOutline {
   readonly edge: CopyEdge;
   readonly sizeBytes: number;
@@ -33,9 +33,9 @@ export interface CopyOutline {
 
 export type RebuildStep = StepHead &
   (
-    | { readonly step: 'begin'; readonly beginning: LogBeginning; readonly outline?: CopyOutline }
+    | { readonly step: 'begin'; readonly beginning: LogBeginning; readonly outline: CopyOutline }
     | { readonly step: 'add' }
-    // Carries the awaited state. Releases up to 0.4.0 refuse this step, and the copy continues without it.
+    // Carries the awaited state.
     | { readonly step: 'await'; readonly entry: Omit<AwaitedState, 'bytes'> }
     | { readonly step: 'finish'; readonly edge: CopyEdge }
   );

@@ -151,8 +151,7 @@ export class RebuildSource {
             membership.member === member && member.node.term === term && member.node.role === 'leader';
           // Without a response, the follower may still install the copy. Raft's next probe finds out.
           const mayBeInstalled = error !== null && step.step === 'finish' && !isWhole;
-          const isOptional = error === null && step.step === 'await';
-          if (!(isDone || mayBeInstalled || isOptional) || !isLeader) return this.#end(copy, null);
+          if (!(isDone || mayBeInstalled) || !isLeader) return this.#end(copy, null);
           next();
         },
       );

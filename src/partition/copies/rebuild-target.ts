@@ -47,7 +47,6 @@ const isDoneCodec: Codec<boolean> = {
 /** Carries one step of the copy of a leader's log, and returns whether the follower has applied it. */
 export const rebuildCall = peerCall({
   name: 'partition.rebuild',
-  since: '0.1.0',
   request: pieceCodec,
   response: isDoneCodec,
 });
@@ -163,11 +162,11 @@ export class RebuildTarget {
     const hasFiles = (this.#copies.get(replica)?.lastIndex ?? 0) > 0;
     this.forget(replica);
     // The leader tries again, and by then the files of the last attempt no longer distort the free space.
-    if (hasFiles || (outline !== undefined && outline.edge.term > term)) return reply(false);
+    if (hasFiles || outline.edge.term > term) return reply(false);
     this.#copies.set(replica, copy);
     this.#planSweep();
-    if (outline?.sizeBytes === 0) return this.#accept(replica, copy, reply);
-    const outcome = outline && compare(replica, outline.edge);
+    if (outline.sizeBytes === 0) return this.#accept(replica, copy, reply);
+    const outcome = compare(replica, outline.edge);
     if (outcome === 'known') return reply(true);
     if (outcome === 'busy') {
       this.forget(replica);
@@ -183,16 +182,12 @@ export class RebuildTarget {
   }
 
   #findRoom(replica: RebuiltReplica, copy: Copy, space: DiskSpace, reply: Reply): void {
-    const { isWhole, outline } = copy.begin;
+    const { outline } = copy.begin;
     const ownBytes = replica.log.sizeBytes;
-    const sizeBytes = outline?.sizeBytes ?? ownBytes;
+    const { sizeBytes } = outline;
     let roomBytes = space.usableBytes;
     for (const { reservedBytes } of this.#copies.values()) roomBytes -= reservedBytes;
-    const shouldDrop =
-      sizeBytes > roomBytes * BESIDE_SHARE_MAX && isDroppable(replica) && !outline?.isDamaged;
-    // An earlier release names a committed entry only at the end of its copy.
-    if (outline === undefined)
-      return shouldDrop && !isWhole ? reply(true) : this.#accept(replica, copy, reply);
+    const shouldDrop = sizeBytes > roomBytes * BESIDE_SHARE_MAX && isDroppable(replica) && !outline.isDamaged;
     const neededBytes = sizeBytes + Math.min(sizeBytes, space.totalBytes * MARGIN_SHARE);
     if (shouldDrop && neededBytes <= roomBytes + ownBytes && maybeDrop(replica, outline.edge, reply)) return;
     if (neededBytes <= roomBytes) return this.#accept(replica, copy, reply);
@@ -209,7 +204,7 @@ export class RebuildTarget {
   #accept(replica: RebuiltReplica, copy: Copy, reply: Reply): void {
     this.#rejections.delete(replica);
     copy.rebuild = replica.log.rebuild(copy.begin.beginning);
-    copy.reservedBytes = copy.begin.outline?.sizeBytes ?? replica.log.sizeBytes;
+    copy.reservedBytes = copy.begin.outline.sizeBytes;
     reply(true);
   }
 
@@ -228,7 +223,7 @@ function add(copy: Copy, entries: readonly LogEntry[], reply: Reply): void {
   copy.lastIndex = entries.at(-1)?.index ?? lastIndex;
   if (rebuild === null) return reply(true);
   // Entries that share a segment with compacted ones could not be replicated from here.
-  const compactedIndex = begin.outline?.edge.compactedIndex ?? 0;
+  const { compactedIndex = 0 } = begin.outline.edge;
   if (lastIndex <= compactedIndex && copy.lastIndex > compactedIndex) rebuild.roll();
   rebuild.add(entries, (error) => {
     for (const { bytes } of entries) copy.reservedBytes = Math.max(0, copy.reservedBytes - bytes.length);

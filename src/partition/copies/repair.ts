@@ -16,7 +16,6 @@ import type { CopiedReplica, RebuildSource } from './rebuild-source';
 /** The sender's log is damaged, and needs a whole copy from the leader. */
 const repairNotice = peerNotice({
   name: 'partition.repair',
-  since: '0.1.0',
   body: json<PendingRequest>(),
 });
 
@@ -29,7 +28,7 @@ interface PendingRequest {
    * acknowledged since.
    */
   readonly term: number;
-  /** The end of a damaged log. Absent for a dropped or fenced one, and in earlier releases. */
+  /** The end of a damaged log. Absent for a dropped or fenced one. */
   readonly lastIndex?: number | undefined;
 }
 

@@ -12,7 +12,6 @@ import { KEYS_PER_REQUEST } from './copy-states';
 /** Returns the last index that may be compacted in each of the named logs; 0 unless the receiver leads it. */
 const boundsCall = peerCall({
   name: 'partition.compaction-bounds',
-  since: '0.4.0',
   request: json<readonly LogKey[]>(),
   response: json<readonly number[]>(),
 });
@@ -76,16 +75,10 @@ export class CompactionBounds implements CleanerBounds {
   }
 
   #request(leaderId: number, followers: readonly PartitionReplica[], done: () => void): void {
-    const { context, peers } = this.#options;
-    const isPresent = (nodeId: number): boolean =>
-      nodeId === context.self.nodeId || context.peers.isConnected(nodeId);
     const keys = followers.map(({ log }) => log.key);
-    boundsCall.send(peers, leaderId, keys, REQUEST_TIMEOUT_MS, (error, bounds) => {
+    boundsCall.send(this.#options.peers, leaderId, keys, REQUEST_TIMEOUT_MS, (_error, bounds) => {
       for (const [at, replica] of followers.entries()) {
         if (Number.isSafeInteger(bounds?.[at])) this.#received.set(replica, bounds![at]!);
-        // A leader of an earlier release keeps the entries that its connected followers lack.
-        else if (error?.isUnsupported && replica.replicas.every(isPresent))
-          this.#received.set(replica, replica.membership.appliedIndex);
       }
       done();
     });

@@ -8,7 +8,6 @@ import type { PartitionReplica } from '../replica/partition';
 /** Returns how far the receiver's copies of the named logs reach. */
 const positionsCall = peerCall({
   name: 'partition.positions',
-  since: '0.2.0',
   request: json<readonly LogKey[]>(),
   response: json<readonly CopyState[]>(),
 });
@@ -21,11 +20,11 @@ export interface CopyState {
   /** The last committed entry on a ready leader; the last entry on any other copy. */
   readonly position: LogPosition;
   readonly isLeader: boolean;
-  /** It leads, even if it is not ready. Absent while the log is not open, and in earlier releases. */
+  /** It leads, even if it is not ready. Absent while the log is not open. */
   readonly isElected?: boolean;
   /** The voters of its newest membership. Absent while the log is not open. */
   readonly voterIds?: readonly number[];
-  /** Absent while the log is not open, and in earlier releases. */
+  /** Absent while the log is not open. */
   readonly startOffset?: number;
 }
 

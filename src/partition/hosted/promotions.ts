@@ -10,7 +10,6 @@ import { type Copy, continueFromOwnCopy } from './recovery-elections';
 /** Offers the leadership in an unclean election. Returns null if the receiver's copy is not the one to continue from. */
 const promoteCall = peerCall({
   name: 'partition.promote',
-  since: '0.3.0',
   request: json<LogKey>(),
   response: json<PromotionResult | null>(),
 });
@@ -33,7 +32,7 @@ const failed = (message: string): PromotionResult => ({ isPromoted: false, messa
 
 const unreachable = (nodeId: number): PromotionResult =>
   failed(
-    `Broker ${nodeId} is down, unreachable or of an older release, and may have more records than the others. Start it first, with an empty directory if its disk is lost.`,
+    `Broker ${nodeId} is down or unreachable, and may have more records than the others. Start it first, with an empty directory if its disk is lost.`,
   );
 
 export class Promotions {

@@ -1,6 +1,6 @@
 /**
  * The content of an entry of kind `logStart`: the first offset that stays readable, as a big-endian float64. One more
- * byte may name the rule that deletes the records. Releases before 0.6.0 neither write nor read it.
+ * byte may name the rule that deletes the records. Releases before 0.6.0 did not write it.
  */
 
 /** The position in this list, plus one, is stored. */

@@ -1,4 +1,4 @@
-/** Checks a saved state that an earlier release wrote or sent, once, and repairs it: see `transaction-repair.ts`. */
+/** Checks a saved state that an earlier release wrote, once, and repairs it: see `transaction-repair.ts`. */
 import { DiskError, EntryKind, type StoredLog } from '../../../storage';
 import type { Host } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';

@@ -9,7 +9,6 @@ import { type CappedLog, evictedFrom } from './total-retention';
 /** Asks a leader to move the starts of logs, because the sender exceeds its size cap. A leader without a cap refuses. */
 const shortenLogsCall = peerCall({
   name: 'shorten-logs',
-  since: '0.5.0',
   request: json<readonly (readonly [topicId: string, partition: number, startOffset: number])[]>(),
   response: json<boolean>(),
 });

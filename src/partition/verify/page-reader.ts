@@ -35,7 +35,7 @@ export interface ReplicaPage<Item extends Checksum = Checksum> extends Page<Item
   readonly isLeader: boolean;
   /** Where the replica ends, as a clause. */
   readonly state: string;
-  /** For entries: whether none is a transactional batch. Releases before 0.5.0 omit it. */
+  /** For entries: whether none is a transactional batch. */
   readonly isPlain?: boolean;
 }
 

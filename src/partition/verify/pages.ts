@@ -7,7 +7,7 @@ import type { VerifyFinding } from '../../telemetry/reports';
 import type { BatchInfo, ProducerEntry } from '../producers/producer-entry';
 
 export interface NoPage {
-  readonly failure: 'damaged' | 'unavailable' | 'unsupported';
+  readonly failure: 'damaged' | 'unavailable';
   /** A clause about the node. */
   readonly reason: string;
   /** The same request is likely to succeed in a moment. */

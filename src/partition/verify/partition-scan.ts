@@ -109,7 +109,7 @@ export class PartitionScan {
     const { logger, verifier } = this.#options;
     const { log, name } = this.replica;
     verifier.step(log.key, this.#range, (step) => {
-      const { findings, olderNodeIds = [], replicaCount, rest, unchecked = [] } = step;
+      const { findings, replicaCount, rest, unchecked = [] } = step;
       // The steps that compare the derived state do not report what they read.
       const sizeBytes = step.sizeBytes || replicaCount * Math.min(READ_SIZE_BYTES, this.replica.sizeBytes);
       const end = (result: ScanResult | null): void => done(result, sizeBytes, replicaCount);
@@ -123,7 +123,7 @@ export class PartitionScan {
         return end(null);
       }
       const isComplete = this.#comparedFromIndex === 1 && this.#retriesLeft >= 0;
-      end(isComplete && olderNodeIds.length + unchecked.length === 0 ? 'equal' : 'incomplete');
+      end(isComplete && unchecked.length === 0 ? 'equal' : 'incomplete');
     });
   }
 }

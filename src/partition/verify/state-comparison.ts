@@ -36,8 +36,6 @@ class NodeLeftOut extends Error {}
 
 export class StateComparison implements Replicas {
   readonly findings: VerifyFinding[] = [];
-  /** The nodes whose release cannot take part. */
-  readonly olderNodeIds: number[] = [];
   readonly unchecked: string[] = [];
   readonly highest = { startOffset: 0, compactedOffset: 0, lastStableOffset: 0 };
   readonly #options: StateComparisonOptions;
@@ -112,8 +110,7 @@ export class StateComparison implements Replicas {
 
   #leaveOut(nodeId: number, cause: NoPage): never {
     this.#nodeIds.delete(nodeId);
-    if (cause.failure === 'unsupported') this.olderNodeIds.push(nodeId);
-    else this.findings.push(omissionFinding(nodeId, cause));
+    this.findings.push(omissionFinding(nodeId, cause));
     throw new NodeLeftOut();
   }
 }

@@ -24,7 +24,6 @@ import { StateComparison } from './state-comparison';
 /** Returns a page of checksums of the receiver's replica, for the comparison of replicas. */
 export const checksumsCall = peerCall({
   name: 'partition.checksums',
-  since: '0.3.0',
   request: json<PageRequest>(),
   response: json<ReplicaPage | NoPage>(),
 });
@@ -32,7 +31,6 @@ export const checksumsCall = peerCall({
 /** Returns a page about the transactions, producers or keys of the receiver's replica, for the comparison of replicas. */
 export const stateCall = peerCall({
   name: 'partition.derived-state',
-  since: '0.5.0',
   request: json<StateRequest>(),
   response: json<StatePage | NoPage>(),
 });
@@ -162,12 +160,12 @@ export class ReplicaVerifier {
     this.#runningCount++;
     comparison.step((isComplete) => {
       this.#runningCount--;
-      const { findings, olderNodeIds, unchecked } = comparison;
+      const { findings, unchecked } = comparison;
       if (isComplete)
         return done({
           ...last,
           findings: [...last.findings, ...findings],
-          olderNodeIds,
+          olderNodeIds: [],
           ...(unchecked.length > 0 && { unchecked }),
         });
       if (!this.#isClosed) {
@@ -262,11 +260,7 @@ export class ReplicaVerifier {
     const { peers } = this.#options;
     const silent = unavailable('it does not respond');
     if (peers === null || this.#isClosed) return done(silent);
-    call.send(peers, nodeId, request, TIMEOUT_MS, (error, page) => {
-      if (error === null) done(page);
-      else
-        done(error.isUnsupported ? { failure: 'unsupported', reason: 'it runs an older release' } : silent);
-    });
+    call.send(peers, nodeId, request, TIMEOUT_MS, (error, page) => done(error === null ? page : silent));
   }
 
   #readHere<Page>(

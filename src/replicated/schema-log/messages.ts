@@ -44,7 +44,6 @@ export interface LogResponse {
 /** Reads or appends to `_schemas-0` at its leader. */
 export const logCall = peerCall({
   name: 'schemas.log',
-  since: '0.2.0',
   request: withBatches<LogRequest>(),
   response: withBatches<LogResponse>(),
 });
@@ -52,7 +51,6 @@ export const logCall = peerCall({
 /** Lists the groups through which other schema registries elect their writer. Returns null while groups load. */
 export const otherRegistriesCall = peerCall({
   name: 'schemas.other-registries',
-  since: '0.2.0',
   request: noBody,
   response: json<readonly string[] | null>(),
 });

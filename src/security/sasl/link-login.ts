@@ -64,7 +64,7 @@ export function linkLogins(options: Options): LinkLogins {
   return { links, interBroker, byListener };
 }
 
-/** Releases before 0.5.0 left these listeners closed, so a file may have one that its operator believes to be closed. */
+/** An operator may believe that only the first controller listener accepts links. */
 function warnOfWeakerListeners(cluster: ClusterConfig, { config, logger }: Options): void {
   const { extraPeerListeners, links } = cluster;
   if (extraPeerListeners.length === 0) return;

@@ -7,7 +7,6 @@ import type { RestPeers } from '../rest/context';
 /** Carries a request of the HTTP API to the broker that has its consumer instance. */
 const consumerCall = peerCall({
   name: 'rest-consumer',
-  since: '0.2.0',
   request: opaque,
   response: opaque,
 });

@@ -9,7 +9,7 @@ import { mutate } from '../mutate';
 import { poser, raftMessage } from './link-messages';
 import type { FuzzTarget, Outcome } from './target';
 
-const hello = { ...poser, formats: [1, 1], clusterId: null, link: 1, host: '', port: 0 } as const;
+const hello = { ...poser, formats: [3, 3], clusterId: null, link: 1, host: '', port: 0 } as const;
 
 function frames(random: SeededRandom): Buffer {
   const writer = new FrameWriter();

@@ -535,7 +535,7 @@ test('links between brokers are accepted only on the announced port', async () =
     nodeId: 9,
     incarnation: 'x',
     bootId: 'y',
-    formats: [1, 1],
+    formats: [3, 3],
     link: 1,
     host: '',
     port: 1,

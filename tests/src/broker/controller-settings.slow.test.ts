@@ -222,15 +222,6 @@ describe("loading the controller's settings", () => {
     expect([done.mock.calls, requests.mock.calls]).toEqual([[[]], []]);
   });
 
-  test('from an older release is repeated only after that node has reconnected', () => {
-    const { refresh, settings } = loader();
-    expect([refresh(), refresh()]).toEqual([1, 1]);
-    settings.onPeerUp(1);
-    expect(refresh()).toBe(1);
-    settings.onPeerUp(0);
-    expect(refresh()).toBe(2);
-  });
-
   test('is repeated after a failure', () => {
     const { network, refresh } = loader();
     network.leave(0);

@@ -4,7 +4,7 @@ import { TOPIC_ID } from '../../support/partition-world';
 import { peerGroup } from './peer-group';
 
 test.each([
-  ['a cluster', true, [0, null, 7, -1, null], [0, 2, 3]],
+  ['a cluster', true, [0, null, 7, null, null], [0, 2, 3]],
   ['a single broker', false, [0, null, null, null, null], []],
 ])('in %s, only the leaders of other partitions are asked', (_name, hasPeers, expected, askedIds) => {
   const cluster = new PartitionCluster({ nodeCount: 2 });
@@ -12,7 +12,7 @@ test.each([
   cluster.create(3, { replicas: [2, 1] });
   const { leaderEpoch } = cluster.elected(0);
   cluster.elected(3);
-  // Node 2 runs an older release, and node 3 is down.
+  // Node 2 is still starting, and node 3 is down.
   const { peersOf, respondWith, scheduler } = peerGroup(3);
   respondWith(0, 'epoch-end-offsets', [7]);
   const requests = jest.spyOn(peersOf(1), 'request');

@@ -157,7 +157,7 @@ test.each<[string, Settings]>([
           ...self,
           nodeId,
           bootId: 'other',
-          formats: [1, 2],
+          formats: [3, 3],
           clusterId: null,
           link: 1,
           host: '',

@@ -12,7 +12,7 @@ const hello = encodeHello({
   nodeId: 2,
   incarnation: 'i',
   bootId: 'b',
-  formats: [1, 1],
+  formats: [3, 3],
   clusterId: null,
   link: 0,
   host: '',

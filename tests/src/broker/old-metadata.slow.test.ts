@@ -410,7 +410,7 @@ describe('markers', () => {
     await cluster.miss(() => cluster.delete('u').then(() => cluster.create('u', [2])));
     const topics = ['t', 'u'].map((name) => ({ name, partitionIndexes: [0] }));
     const marker = { producerId: 7, producerEpoch: 0, coordinatorEpoch: 0, transactionVersion: 2 };
-    const request = { markers: [{ ...marker, transactionResult: true, topics }] };
+    const request = { markers: [{ ...marker, transactionResult: true, topics }], leaderEpochs: {} };
     const responded: string[] = [];
     writeMarkersCall.send(cluster.broker(2).peers!, 1, request, 1_000, (_error, response) =>
       responded.push(...response!.markers[0]!.topics.map(({ name }) => name)),

@@ -59,7 +59,7 @@ import {
   readEndMarker,
   recordsOf,
 } from '../../../protocol/batch';
-import { FIRST_RELEASE_LEVEL } from '../../../src/metadata/features';
+import { METADATA_VERSION_LEVEL } from '../../../src/metadata/features';
 import { MemoryDisk } from '../../../storage';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import { Lifetime } from '../../sim/scheduler';
@@ -333,7 +333,7 @@ describe.each(['mirrors', 'mirrors-693d88d3'])('%s', (folder) => {
 describe.each(earlierReleases())('commit $commit', ({ goldenDirectory, metadataLevel, version }) => {
   test.each(['closed', 'crashed'])('a %s directory is served completely', async (name) => {
     const path = join(goldenDirectory!, name);
-    if (metadataLevel === FIRST_RELEASE_LEVEL)
+    if (metadataLevel < METADATA_VERSION_LEVEL)
       return expectAsRecorded(path, await describeContents(await startFrom(path)));
     const broker = await startFrom(path, SECURED);
     await broker.request(SaslHandshakeRequest, SaslHandshakeResponse, 1, { mechanism: 'PLAIN' });

@@ -73,7 +73,7 @@ async function sendHello(cluster: ClusterWorld, port: number, user: 'alice' | nu
   if (user !== null) await logIn(cluster.world, client, { mechanism: 'PLAIN', user, password: 'a' });
   const identity = { nodeId: 7, incarnation: 'x', bootId: 'y' };
   client.sendBytes(
-    encodeHello({ ...identity, formats: [1, 1], clusterId: null, link: 1, host: '10.0.0.2', port: 7777 }),
+    encodeHello({ ...identity, formats: [3, 3], clusterId: null, link: 1, host: '10.0.0.2', port: 7777 }),
   );
   await cluster.pass(100);
   return client;

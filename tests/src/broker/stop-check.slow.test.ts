@@ -109,7 +109,6 @@ test('the holder of a permit is needed until it has returned it, and a partition
 });
 
 describe('a check by node 4, which has no vote and no replica,', () => {
-  const unsupported = new PeerRequestError('NOT_SENT', 'no handler', true);
   const both = (cause: string) =>
     ['__cluster_metadata', 't'].map((topic) => `${topic}: no majority would remain; node 3 ${cause}`);
 
@@ -174,14 +173,5 @@ describe('a check by node 4, which has no vote and no replica,', () => {
     (cluster.metadata as BrokerMetadata).fence({ brokerId: 3, incarnation }, 100, () => {});
     await cluster.pass(50);
     expect(await cluster.until(checkOfTwo())).toEqual(both('is fenced by the controller'));
-  });
-
-  test('falls back on the quorum and the in-sync replicas with nodes of an older release', async () => {
-    const { checkOfTwo, cluster } = await started(() => unsupported);
-    expect(await cluster.until(checkOfTwo())).toEqual([]);
-    cluster.node(3).machine.disk.faults.isStalled = true;
-    cluster.metadata.allocateProducerId(() => {});
-    await cluster.pass(100);
-    expect(await cluster.until(checkOfTwo())).toEqual(both('is behind').slice(0, 1));
   });
 });

@@ -1,12 +1,7 @@
-import { DialledLink } from '../../../src/cluster/dialled-link';
 import { FramePieces } from '../../../src/cluster/frame-pieces';
-import { LinkReader, ReceivedFrame } from '../../../src/cluster/frame-reader';
-import { encodeHelloResponse } from '../../../src/cluster/hello';
+import { ReceivedFrame } from '../../../src/cluster/frame-reader';
 import { FrameKind, LANE_COUNT } from '../../../src/cluster/link-frames';
 import { SendWindow } from '../../../src/cluster/send-window';
-import type { Stream, StreamHandler } from '../../../src/host/host';
-import { LinkTraffic } from '../../../src/telemetry/counters';
-import { createWorld, SimulatedMachine } from '../../sim/host';
 import { type BulkLoad, runBulkLoad, sendBatch } from './bulk-load';
 import { Cluster, type LinkedNode, limits } from './rig';
 
@@ -67,48 +62,6 @@ test.each([
     ]);
   },
 );
-
-test('a peer of release 0.4.0 gets whole frames, and moves the window by rejecting marks', () => {
-  const world = createWorld(1);
-  const { host } = new SimulatedMachine(world);
-  const identity = { nodeId: 2, incarnation: 'disk', bootId: 'boot' };
-  const marks: number[] = [];
-  let bodyCount = 0;
-  const accept = (stream: Stream): StreamHandler => {
-    const reader = new LinkReader(1 << 20);
-    stream.write([encodeHelloResponse(1, { refused: null, format: 2, ...identity })], () => {});
-    return {
-      readBuffer: () => reader.readBuffer(),
-      onData(sizeBytes) {
-        reader.advance(sizeBytes);
-        for (let frame = reader.next(); frame !== null; frame = reader.next()) {
-          if (frame.kind === FrameKind.request) marks.push(frame.number());
-          if (frame.kind === FrameKind.told) bodyCount++;
-        }
-      },
-      onClose() {},
-    };
-  };
-  const at = { host: '', port: 9093, timeoutMs: 100 };
-  host.network.listen(at, accept, () => {});
-  const link = new DialledLink({
-    host,
-    at,
-    unsentSizeBytesMax: 4 << 20,
-    traffic: new LinkTraffic(),
-    onConnected: () => ({ ...identity, ...at, formats: [1, 2], clusterId: null, link: 1 }),
-    onResponse: (opened) => opened.beginContact(),
-    onClosed() {},
-  });
-  world.scheduler.advance(10);
-  for (let count = 0; count < 2; count++)
-    link.body(FrameKind.told, 0, 'tunnel-to-opener', Buffer.alloc(500_000));
-  world.scheduler.advance(100);
-  expect(bodyCount).toBe(1);
-  for (const id of marks) link.onMark(FrameKind.noResponse, id, Buffer.alloc(0));
-  world.scheduler.advance(100);
-  expect(bodyCount).toBe(2);
-});
 
 test.each([
   ['where no frame has begun', [0, 0, 1, 0]],

@@ -187,12 +187,9 @@ test('the status is sent after a change and on a new link, and not after the clo
   fitness.onDiskFault();
   fitness.close();
   await pass(1_000);
-  expect(sent).toEqual(
-    [null, null, 'disk-full'].map((reason) => [
-      2,
-      { reason, hasController: true, reached: [[2, null]], acceptsChanges: true },
-    ]),
-  );
+  const whole = { reason: null, hasController: true, reached: [[2, null]], acceptsChanges: true };
+  const change = { reason: 'disk-full', hasController: true, reached: [], lost: [] };
+  expect(sent).toEqual([whole, whole, change].map((message) => [2, message]));
 });
 
 test.each<[DiskFault | null, string, boolean]>([

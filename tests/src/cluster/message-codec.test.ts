@@ -46,9 +46,9 @@ const samples: readonly RaftMessage[] = [
   { kind: 'timeout-now', from, to, term: 9 },
 ];
 
-function bytesOf(messages: readonly RaftMessage[], format?: number): Buffer {
+function bytesOf(messages: readonly RaftMessage[]): Buffer {
   const writer = new FrameWriter();
-  for (const message of messages) writeMessage(writer, group, message, format);
+  for (const message of messages) writeMessage(writer, group, message);
   const { sizeBytes } = writer;
   const bytes = Buffer.concat(writer.take());
   expect(bytes.length).toBe(sizeBytes);
@@ -202,7 +202,7 @@ test('random bytes are refused with a LinkFormatError or read', () => {
   }
 });
 
-test('an append has the term id only on a link of format 2', () => {
+test('an append may have a term id', () => {
   const append = {
     kind: 'append',
     from,
@@ -214,11 +214,10 @@ test('an append has the term id only on a link of format 2', () => {
     entries: [],
   } as const;
   const withId = { ...append, previousId: 2 ** 31 - 1 };
-  expect(decoded(bytesOf([withId, append], 2))).toEqual([withId, append]);
-  expect(bytesOf([withId], 1)).toEqual(bytesOf([append], 1));
+  expect(decoded(bytesOf([withId, append]))).toEqual([withId, append]);
 });
 
-test('a pre-vote takes a vote only on a link of format 3', () => {
+test('a pre-vote may take a vote', () => {
   const preVote = { kind: 'pre-vote', from, to, term: 8, lastIndex: 4, lastTerm: 7 } as const;
   const grant = { kind: 'pre-vote-response', from, to, term: 8, granted: true } as const;
   const plain = [preVote, grant];
@@ -226,6 +225,5 @@ test('a pre-vote takes a vote only on a link of format 3', () => {
     { ...preVote, takesVote: true },
     { ...grant, isVoting: true },
   ];
-  expect(decoded(bytesOf([...marked, ...plain], 3))).toEqual([...marked, ...plain]);
-  expect(bytesOf(marked, 2)).toEqual(bytesOf(plain, 2));
+  expect(decoded(bytesOf([...marked, ...plain]))).toEqual([...marked, ...plain]);
 });

@@ -33,25 +33,19 @@ const reaching = (...nodeIds: number[]): Status => ({
   reached: new Map(entries(...nodeIds)),
 });
 
-test('a peer gets only the changes, unless its contact is new or its release is older', () => {
-  const { statuses, hear, publish } = started();
-  hear(2, WHOLE, { acceptsChanges: true });
-  hear(2, CHANGE, {});
-  hear(3, WHOLE, {});
+test('a peer gets only the changes, unless its contact is new', () => {
+  const { statuses, publish } = started();
   expect(publish(reaching(2, 3, 4)).map(([, topic]) => topic)).toEqual([WHOLE, WHOLE, WHOLE]);
   expect(publish(reaching(2, 3, 4))).toEqual([]);
   const whole = { reason: null, hasController: true, reached: entries(2, 3), acceptsChanges: true };
-  expect(publish(reaching(2, 3))).toEqual([
-    [2, CHANGE, { reason: null, hasController: true, reached: [], lost: [4] }],
-    [3, WHOLE, whole],
-  ]);
+  const change = { reason: null, hasController: true, reached: [], lost: [4] };
+  expect(publish(reaching(2, 3))).toEqual([2, 3].map((nodeId) => [nodeId, CHANGE, change]));
   statuses.onPeerUp(2);
   expect(publish(reaching(2, 3))).toEqual([[2, WHOLE, whole]]);
 });
 
 test('the changes add up to the status of the sender', () => {
   const [sender, receiver] = [started(), started()];
-  sender.hear(2, WHOLE, { acceptsChanges: true });
   const steps: Status[] = [
     reaching(2, 3),
     reaching(2, 4),
@@ -64,7 +58,7 @@ test('the changes add up to the status of the sender', () => {
   for (const status of steps) {
     for (const [nodeId, topic, message] of sender.publish(status))
       if (nodeId === 2) receiver.hear(1, topic, message);
-    expect(receiver.statuses.byNodeId.get(1)).toEqual({ ...status, acceptsChanges: true });
+    expect(receiver.statuses.byNodeId.get(1)).toEqual(status);
   }
 });
 

@@ -339,9 +339,9 @@ test('a node with another cluster, a used id or an unknown version is refused, a
     return cluster.nodes.map((node) => node.news());
   };
   expect({
-    cluster: refusal({ clusterId: () => 'two' }),
-    version: refusal({ formats: [4, 5] }),
-  }).toMatchInlineSnapshot(`
+  cluster: refusal({ clusterId: () => 'two' }),
+  version: refusal({ formats: [4, 5] })
+}).toMatchInlineSnapshot(`
 {
   "cluster": [
     [
@@ -355,12 +355,12 @@ test('a node with another cluster, a used id or an unknown version is refused, a
   ],
   "version": [
     [
-      "warn Refusing a link from node 2: node 2 speaks versions 4 to 5 of the link between brokers, node 1 1 to 3",
-      "warn Refused by node 2 (10.0.0.2:9092): node 1 speaks versions 1 to 3 of the link between brokers, node 2 4 to 5",
+      "warn Refusing a link from node 2: node 2 speaks versions 4 to 5 of the link between brokers, node 1 3 to 3. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
+      "warn Refused by node 2 (10.0.0.2:9092): node 1 speaks versions 3 to 3 of the link between brokers, node 2 4 to 5. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
     ],
     [
-      "warn Refused by node 1 (10.0.0.1:9092): node 2 speaks versions 4 to 5 of the link between brokers, node 1 1 to 3",
-      "warn Refusing a link from node 1: node 1 speaks versions 1 to 3 of the link between brokers, node 2 4 to 5",
+      "warn Refused by node 1 (10.0.0.1:9092): node 2 speaks versions 4 to 5 of the link between brokers, node 1 3 to 3. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
+      "warn Refusing a link from node 1: node 1 speaks versions 3 to 3 of the link between brokers, node 2 4 to 5. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
     ],
   ],
 }

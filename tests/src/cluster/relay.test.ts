@@ -100,22 +100,9 @@ test('the sender learns whether a failed request may have had an effect', async 
   ]);
 });
 
-test('a plain request of an older release is handled', async () => {
+test('a plain request, which release 0.7.0 may send, is handled', async () => {
   const { handled, pass, sender } = await threeNodes();
   sender.peers.request(3, 'echo', Buffer.from('plain'), 1_000, () => {});
   await pass();
   expect(handled).toEqual(['plain from 1']);
-});
-
-test('a node of an older release gets plain requests', async () => {
-  const { network, pass, results, route, send } = await threeNodes();
-  const older = network.join({ nodeId: 3, incarnation: 'disk', bootId: 'older' }, new Lifetime());
-  older.onRequest('echo', (_from, body, respond) => respond(body));
-  route.hopId = 3;
-  await pass();
-  await send('first');
-  const { messageCount } = network;
-  await send('second');
-  expect(results).toEqual(['first: first', 'second: second']);
-  expect(network.messageCount - messageCount).toBe(2);
 });

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { check } from '../../../src/client/errors';
 import { producerIdExchange, requestProducerId } from '../../../src/client/produce/send-batch';
 import { TransactionSession } from '../../../src/client/produce/transaction-session';
@@ -27,10 +27,6 @@ test('copies of one backup issue nothing twice, and no transaction spans a resto
     cpSync(path('backup'), path(name), { recursive: true });
     site = await start(name, { port });
     expect(readdirSync(path(`${name}/states`))).toEqual(['.id-floors.json']);
-    // Release 0.3.0 does not start without `groupEpoch`.
-    expect(JSON.parse(readFileSync(path(`${name}/states/.id-floors.json`), 'utf8'))).toMatchObject({
-      groupEpoch: 0,
-    });
     await clients.refreshMetadata(site.cluster, [at], true);
     clients.producerWith(await requestProducerId(site.cluster));
     await expect(session.commit()).rejects.toMatchObject({ code: 'INVALID_PRODUCER_ID_MAPPING' });

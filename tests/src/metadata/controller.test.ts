@@ -237,8 +237,6 @@ describe('create topics', () => {
         'partition new0-1 replicas=2,1',
         '--',
         '"t" NONE id=new0 partitions=2 replicas=2',
-        "! Topic 't' has two replicas under a majority rule: it stops when either of them does. " +
-          'Three replicas survive the loss of one.',
       ].join('\n'),
     );
   });

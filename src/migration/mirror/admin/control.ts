@@ -41,7 +41,7 @@ export interface MirrorDescription {
 
 const resourceOf = (name: string): Resource => ({ type: MIRROR_RESOURCE_TYPE, name });
 
-/** Kafka and older releases do not know the resource type. */
+/** Kafka does not know the resource type. */
 function explained(error: unknown): never {
   if (!(error instanceof ResponseError) || error.errorCode !== ErrorCode.INVALID_REQUEST) throw error;
   throw new CopyError(

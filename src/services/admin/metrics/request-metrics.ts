@@ -83,9 +83,6 @@ function* quantileSamples(
     for (const request of namesOf(key)) {
       for (const [at, value] of values.entries())
         yield { labels: { request, quantile: QUANTILE_LABELS[at]! }, value };
-      // Kept for compatibility: the first release labelled the median this way.
-      if (stage === 'total' && values.length > 0)
-        yield { labels: { request, quantile: '0.5' }, value: values[0]! };
     }
   }
 }

@@ -1,22 +1,17 @@
-import { estimate } from '../../../../src/cli/commands/cluster-can-stop';
 import { useSites } from '../../../support/backup-sites';
 
 const { run, start } = useSites();
 
 test('can-stop refuses a second stop, and --wait returns when the first node is back', async () => {
-  const { address, broker, cluster, create, write } = await start('data', { nodes: 3 });
+  const { address, broker, create, write } = await start('data', { nodes: 3 });
   const canStop = (line: string) => run(`can-stop ${line} -b ${address}`);
   await create('t', 3, 3);
   expect(await canStop('0 --wait')).toMatch(/Node 0 can stop: every partition stays writable\n$/);
-  expect((await estimate(cluster, 0)).obstacles).toEqual([]);
   await broker.nodes[2]!.stop();
   await write('t', ['a']);
   expect(await canStop('2 --wait')).toMatch(/Node 2 can stop.*\n$/);
   expect(await canStop('0')).toMatch(
     /cannot stop: 4 partitions.*\nt +0-2 +no majority would remain; node 2 is down\nexit 1\n$/s,
-  );
-  expect((await estimate(cluster, 0)).obstacles).toEqual(
-    JSON.parse((await canStop('0 --json')).replace('exit 1', '')).obstacles,
   );
   const waiting = canStop('0 --wait');
   await broker.nodes[2]!.start();

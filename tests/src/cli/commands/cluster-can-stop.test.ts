@@ -62,44 +62,8 @@ test('a denied check names the permission', async () => {
   );
 });
 
-const QUORUM = '__cluster_metadata';
-const NO_MAJORITY = 'no majority would remain';
-
-test.each<[ClusterState, [topic: string, message: string, isUnavoidable: boolean][]]>([
-  [{}, []],
-  [{ down: [3] }, []],
-  [{ replicas: [0, 1] }, []],
-  [{ replicas: [1], leaderId: 1, minInSync: 2 }, []],
-  [{ leaderId: -1 }, [['t', 'no leader', false]]],
-  [{ behind: [2] }, [['t', `${NO_MAJORITY}; node 2 is behind`, false]]],
-  [{ replicas: [0, 1, 3], down: [3] }, [['t', `${NO_MAJORITY}; node 3 is down`, false]]],
-  [
-    { replicas: [0, 1, 3], reports: { unfit: [[{ id: 3 }]] } },
-    [['t', `${NO_MAJORITY}; node 3 is unfit`, false]],
-  ],
-  [{ minInSync: 3 }, [['t', '2 would be in sync, and min.insync.replicas requires 3', true]]],
-  [{ replicas: [0, 1], metadataLevel: 1 }, [['t', NO_MAJORITY, true]]],
-  [
-    { replicas: [0, 1], voters: [0, 1] },
-    [
-      [QUORUM, NO_MAJORITY, true],
-      ['t', NO_MAJORITY, true],
-    ],
-  ],
-  [{ voters: [0] }, [[QUORUM, 'no replica would remain', true]]],
-  [{ voters: [1, 3], down: [3] }, [[QUORUM, `${NO_MAJORITY}; node 3 is down`, false]]],
-])('for older brokers with %j, the estimated obstacles are %j', async (state, expected) => {
-  const output = await runOnCluster('can-stop 0 --json', state);
-  expect(output).toMatch(/^! pyralog: No broker runs Pyralog 0.4.0 or later/);
-  expect(JSON.parse(/\{.*\}/s.exec(output)![0])).toEqual({
-    node: 0,
-    canStop: expected.length === 0,
-    isEstimate: true,
-    obstacles: expected.map(([topic, message, isUnavoidable]) => ({
-      topic,
-      partition: 0,
-      message,
-      isUnavoidable,
-    })),
-  });
+test('a broker without the check gives no verdict', async () => {
+  expect(await runOnCluster('can-stop 0', {})).toBe(
+    '! pyralog: This check needs brokers of Pyralog\nexit 1\n',
+  );
 });

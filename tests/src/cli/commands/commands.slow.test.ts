@@ -205,7 +205,7 @@ test('consume follows a topic, also in a group, and an interrupt ends it with it
   expect(await end).toEqual({ code: 0, stdout: 'one\n', stderr: '' });
   const { stdout } = await run('group describe followers --json');
   expect(JSON.parse(stdout)).toMatchObject([
-    { group: 'followers', state: 'Empty', members: 0, places: [{ partition: 0, committed: 1, lag: 0 }] },
+    { group: 'followers', state: 'Empty', members: 0, partitions: [{ partition: 0, committed: 1, lag: 0 }] },
   ]);
 });
 

@@ -25,10 +25,6 @@ const DEFAULTS = {
   down: [] as number[],
   /** Of the only partition, t-0. */
   replicas: [0, 1, 2],
-  behind: [] as number[],
-  leaderId: 0,
-  minInSync: 1,
-  metadataLevel: METADATA_VERSION_LEVEL as number,
   /** The reasons of the problems that the broker reports. */
   problems: [] as string[],
   /** The successive responses by report. After them the broker does not know the report. */
@@ -39,7 +35,7 @@ export type ClusterState = Partial<typeof DEFAULTS>;
 
 export async function runOnCluster(line: string, changes: ClusterState): Promise<string> {
   const state = structuredClone({ ...DEFAULTS, ...changes });
-  const { behind, down, leaderId, metadataLevel, minInSync, problems, racks, reports, voters } = state;
+  const { down, problems, racks, reports, voters } = state;
   const brokers = (): { nodeId: number }[] =>
     [...racks].map((rack, id) => ({
       nodeId: id,
@@ -51,11 +47,11 @@ export async function runOnCluster(line: string, changes: ClusterState): Promise
   const partition = () => ({
     ...OK,
     partitionIndex: 0,
-    leaderId,
+    leaderId: 0,
     replicaNodes: state.replicas,
-    isrNodes: state.replicas.filter((id) => !behind.includes(id)),
+    isrNodes: state.replicas,
   });
-  const configs = Object.entries({ 'retention.ms': '1000', 'min.insync.replicas': `${minInSync}` }).map(
+  const configs = Object.entries({ 'retention.ms': '1000', 'min.insync.replicas': '1' }).map(
     ([name, value]) => ({ name, value, readOnly: false, isSensitive: false }),
   );
   const currentVoters = voters.map((replicaId) => ({ replicaId, logEndOffset: 0, lastFetchTimestamp: 0 }));
@@ -69,7 +65,7 @@ export async function runOnCluster(line: string, changes: ClusterState): Promise
     observers: [],
   };
   const scripts: Record<number, Script> = {
-    [Api.versions]: () => versionsWith(metadataLevel),
+    [Api.versions]: () => versionsWith(METADATA_VERSION_LEVEL),
     [Api.metadata]: () => ({
       brokers: brokers().filter(({ nodeId }) => !down.includes(nodeId)),
       topics: [{ ...OK, name: 't', partitions: [partition()] }],

@@ -55,7 +55,7 @@ test('`group` lists, describes, moves and deletes a share group', async () => {
   const group = async (args: string): Promise<unknown> =>
     JSON.parse(await run(groupCommand, ...args.split(' '), '--json', '-b', broker.bootstrapServers));
   expect(await group('list')).toMatchObject([{ group: 'workers', type: 'share', state: 'Empty' }]);
-  expect(await group('describe workers')).toMatchObject([{ places: [{ committed: 0, lag: 1 }] }]);
+  expect(await group('describe workers')).toMatchObject([{ partitions: [{ committed: 0, lag: 1 }] }]);
   expect(await group('seek workers --to end')).toMatchObject([{ before: 0, after: 1 }]);
   expect(await group('seek readers --to-group workers')).toMatchObject([{ before: null, after: 1 }]);
   expect(await group('delete workers')).toEqual([{ group: 'workers', result: 'deleted', offsets: 1 }]);

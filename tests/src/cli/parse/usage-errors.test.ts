@@ -43,13 +43,11 @@ test.each<[string, Record<string, unknown>, string | null]>([
 });
 
 test.each([
-  ['--partitions=', ['--partitions has an empty value, which is read as 0']],
-  ['-p ', ['-p has an empty value, which is read as 0']],
-  ['-p 0', []],
-])('"%s" is accepted with the warnings %j', (line, expected) => {
-  const warnings: string[] = [];
-  expect(valueError(outline, create(line), { partitions: 0 }, (one) => warnings.push(one))).toBeNull();
-  expect(warnings).toEqual(expected);
+  ['--partitions=', '--partitions has an empty value: expected a number'],
+  ['-p ', '-p has an empty value: expected a number'],
+  ['-p 0', null],
+])('"%s" is not taken for 0 by mistake', (line, expected) => {
+  expect(valueError(outline, create(line), { partitions: 0 })).toBe(expected);
 });
 
 test.each([

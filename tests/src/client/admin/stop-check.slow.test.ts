@@ -1,6 +1,4 @@
-import { estimate } from '../../../../src/cli/commands/cluster-can-stop';
 import { requestStopCheck } from '../../../../src/client/admin/stop-check';
-import { FIRST_RELEASE_LEVEL, METADATA_VERSION } from '../../../../src/metadata/features';
 import { ClusterWorld } from '../../../support/cluster-world';
 import { MovingCluster } from '../../../support/moving-cluster';
 import { clientOf } from '../../migration/common/source';
@@ -44,17 +42,4 @@ test('the check needs Describe on the cluster', async () => {
   const cluster = new ClusterWorld({ nodeIds: [1], config });
   await cluster.start();
   expect(await cluster.until(requestStopCheck(clientOf(cluster.world, '10.0.0.1'), 1))).toBeNull();
-});
-
-test.each([
-  [null, []],
-  [FIRST_RELEASE_LEVEL, ['no majority would remain']],
-])('the estimate for two replicas depends on metadata.version: %s', async (level, expected) => {
-  const cluster = await MovingCluster.with([[2, 3]], { nodeIds: [1, 2, 3] });
-  await cluster.write('a');
-  // No cluster can be founded at that level any more.
-  for (const { broker } of level === null ? [] : cluster.running)
-    (broker!.services.metadata.image.features as Map<string, number>).set(METADATA_VERSION, level!);
-  const report = await cluster.until(estimate(clientOf(cluster.world, '10.0.0.1'), 2));
-  expect(report.obstacles.map(({ message }) => message)).toEqual(expected);
 });

@@ -1,13 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { buildSync } from 'esbuild';
 import { DirectoryLockedError, lockDirectory } from '../../../../src/host/node/directory-lock';
-import { lockSocket, probe } from '../../../../src/host/node/socket-lock';
+import { lockSocket } from '../../../../src/host/node/socket-lock';
 
 let directory: string;
 const children: ChildProcess[] = [];
@@ -185,18 +183,3 @@ test('releasing twice does not affect the next owner', async () => {
   expect(readdirSync(directory)).toEqual(['lock', 'lock.file']);
   second.release();
 });
-
-test.each(['short', 'long'])(
-  'an earlier release and this one notice each other on a %s path',
-  async (kind) => {
-    const path = kind === 'short' ? directory : subdirectory('d'.repeat(120));
-    const digest = createHash('sha256').update(path).digest('hex').slice(0, 32);
-    const address = kind === 'short' ? join(path, 'lock') : join(tmpdir(), `pyralog-${digest}.lock`);
-    const earlier = createServer((socket) => socket.destroy()).listen(address);
-    await once(earlier, 'listening');
-    await expect(lockDirectory(path).finally(() => earlier.close())).rejects.toThrow(DirectoryLockedError);
-    const lock = await lockDirectory(path);
-    expect(await probe(address)).toBe('alive');
-    lock.release();
-  },
-);

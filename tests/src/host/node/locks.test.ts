@@ -28,14 +28,14 @@ testIf(!isMusl)('the file lock excludes a second owner until it is released', ()
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test('the socket excludes a second owner, and an earlier release can notice it', async () => {
+test('the socket excludes a second owner, and responds to a probe', async () => {
   const first = await lockSocket(socket);
   expect((await lockSocket(socket)).outcome).toBe('taken');
   expect(await probe(socket)).toBe('alive');
   release(first);
 });
 
-test('the listener of an earlier release is noticed', async () => {
+test('the listener of another process is noticed', async () => {
   const address = `${socket}-earlier`;
   const earlier = createServer((connection) => connection.destroy());
   await new Promise<void>((resolve) => earlier.listen(address, resolve));

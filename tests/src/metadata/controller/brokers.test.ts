@@ -88,11 +88,11 @@ test('the first broker of a cluster brings the users of its configuration, and l
   expect(credentials()).toEqual(['bob SCRAM-SHA-512']);
 });
 
-test('the first levels are limited by the settings and by the release of the first broker', () => {
-  const first = { id: 1, incarnation, endpoints: [], rack: null, olderShareLevel: 1 };
+test('the first levels are limited by the settings', () => {
+  const first = { id: 1, incarnation, endpoints: [], rack: null };
   const wanted = new Map([
     ['group.version', 0],
-    ['share.version', 2],
+    ['share.version', 1],
   ]);
   const { records } = registerBroker(metadataMachine({}), first, 0, () => [], wanted);
   const levels = records.flatMap((one) => (one.kind === 'feature-level' ? `${one.name}=${one.level}` : []));
@@ -100,4 +100,15 @@ test('the first levels are limited by the settings and by the release of the fir
     'share.version=1',
     'transaction.version=2',
   ]);
+});
+
+test('a registration raises the metadata.version of the first release, also if it is known', () => {
+  const cluster = metadataMachine({});
+  const registration = { id: 1, incarnation, endpoints: [], rack: null };
+  const register = () => registerBroker(cluster, registration, cluster.image.endOffset).records;
+  const version = (level: number) => ({ kind: 'feature-level', name: 'metadata.version', level }) as const;
+  applyRecords(cluster, [...register(), version(30)]);
+  expect(register()).toEqual([version(33)]);
+  applyRecords(cluster, register());
+  expect(register()).toEqual([]);
 });

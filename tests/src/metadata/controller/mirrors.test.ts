@@ -2,7 +2,7 @@ import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { MIRROR_RESOURCE_TYPE } from '../../../../src/config/mirror-config';
 import { alterConfigs } from '../../../../src/metadata/controller/configs';
 import { updateFeatures } from '../../../../src/metadata/controller/features';
-import { checkBrokerMirrors, planMirror } from '../../../../src/metadata/controller/mirrors';
+import { planMirror } from '../../../../src/metadata/controller/mirrors';
 import { checkReleases } from '../../../../src/metadata/controller/releases';
 import { emptyImage, ImageEdit } from '../../../../src/metadata/image';
 import {
@@ -107,9 +107,7 @@ describe('pyralog.mirror.version', () => {
     expect(recordsOf(imageOf('mirroring', LEVEL), DEFINITION)).not.toContainEqual(LEVEL);
   });
 
-  test('waits for a completed upgrade, and for every node', () => {
-    const notUpgraded = imageOf('mirroring', { kind: 'feature-level', name: 'share.version', level: 1 });
-    expect(plan(notUpgraded, DEFINITION)).toContain('cluster upgrade');
+  test('waits for every node', () => {
     const mixed = imageOf('mirroring', withoutLevel);
     expect(checkReleases(mixed, recordsOf(mixed, DEFINITION))?.errorMessage).toBe(
       'Broker 2 runs an older release, which does not support pyralog.mirror.version 1.',
@@ -131,11 +129,10 @@ describe('pyralog.mirror.version', () => {
     expect(decodeMetadataRecord(encodeMetadataRecord(withoutLevel), 0)).toEqual(withoutLevel);
   });
 
-  test('a mirror from before this level continues in a rolling upgrade, and keeps out brokers without mirrors', () => {
+  test('a mirror from before this level continues', () => {
     const mixed = imageOf('mirroring', withoutLevel);
     const claim = recordsOf(mixed, { [CLAIM]: 'mirroring 1 1' });
     expect([claim.length, checkReleases(mixed, [...claim, withoutLevel])]).toEqual([1, null]);
-    expect(checkBrokerMirrors(older, mixed)?.errorMessage).toContain('does not support mirror old');
   });
 });
 

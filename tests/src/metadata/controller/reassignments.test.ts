@@ -93,23 +93,6 @@ test('one replica holds the permit, until the group is whole in a later term', (
   expect(holderAfter({ ...place, kind: 'settled', epoch: 1, at: { term: 5, index: 9 } })).toBeUndefined();
 });
 
-test('nothing moves before the upgrade, which waits for the last older broker and then keeps it out', () => {
-  const controller = new Controller(30);
-  const older = registration(3, { olderLevel: 30 });
-  const refusalOf = (record: MetadataRecord) => checkReleases(controller.image, [record])?.errorMessage;
-  expect(controller.move([3])).toMatch(/pyralog cluster upgrade/);
-  expect(refusalOf(registration(4, { isControllerOnly: true }))).toMatch(/pyralog cluster upgrade/);
-  expect(refusalOf(older)).toBeUndefined();
-  controller.apply([older]);
-  for (const record of [version(33), { kind: 'remove-acl', id: topicId } as const])
-    expect(refusalOf(record)).toMatch(/Broker 3 runs an older release/);
-  controller.apply([registration(3)]);
-  expect(refusalOf(version(33))).toBeUndefined();
-  controller.apply([version(33)]);
-  expect(refusalOf(older)).toMatch(/older than the metadata.version/);
-  expect(controller.move([3])).toBeNull();
-});
-
 test('share.version 2 waits for the last broker without dead letters, and then keeps it out', () => {
   const controller = new Controller();
   const older = registration(3, { olderShareLevel: 1 });

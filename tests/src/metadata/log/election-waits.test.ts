@@ -106,7 +106,7 @@ describe('in a healthy cluster', () => {
     expect(waitedMs(own, single, unborn)).toBe(0);
   });
 
-  test('a leader of an earlier release, which rejects the ping, is not taken for lost', () => {
+  test('a starting leader, which rejects the ping, is not taken for lost', () => {
     const { create, peersOf, waitedMs } = setUp();
     peersOf(1).removeHandler(pingCall.name);
     expect(waitedMs(create('t'))).toBeLessThan(20);

@@ -13,7 +13,7 @@ function publish(lag: ReportedLag, endOffset: number, subjects: readonly string[
   lag.onImage(endOffset, { lastChanges: new Map(subjects.map((subject) => [subject, endOffset])) });
 }
 
-/** Three nodes whose images end at offset 10. Those from `reportingCount` on run an older release. */
+/** Three nodes whose images end at offset 10. Those from `reportingCount` on have not reported. */
 function start(reportingCount = 3) {
   const world = createWorld(1);
   const { peersOf, scheduler } = peerGroup(3, world.scheduler);

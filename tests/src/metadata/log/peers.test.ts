@@ -104,7 +104,14 @@ describe('the link of node 0 to the controller, node 1,', () => {
     const { linkAt, peersOf, resultsOf } = await linked();
     linkAt(1);
     const request = { id: 0, incarnation: TOPIC, endpoints: [], rack: null };
-    const decision = { change: 'register-broker', request, timeoutMs: 500 };
+    const decision = {
+      change: 'register-broker',
+      request,
+      timeoutMs: 500,
+      level: 33,
+      shareLevel: 1,
+      mirrorLevel: 1,
+    };
     expect(resultsOf((done) => decideCall.send(peersOf(0), 1, decision, 500, done))).toMatchObject([
       null,
       { endOffset: 0, response: { why: { errorCode: ErrorCode.UNSUPPORTED_VERSION } } },

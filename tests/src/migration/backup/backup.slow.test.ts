@@ -350,7 +350,7 @@ test('a restore aborts an open transaction, and says so', async () => {
   expect(await (await start('new')).read('t')).toEqual(['plain']);
 });
 
-test('the manifest has the highest schema id and leader epoch, in a form that release 0.3.0 restores', async () => {
+test('the manifest has the highest schema id and leader epoch', async () => {
   const { address, create, write } = await start('data');
   await create('_schemas', 1, 1, 'compact');
   await write('_schemas', ['{"id":41}', '{"id":7}']);
@@ -360,7 +360,6 @@ test('the manifest has the highest schema id and leader epoch, in a form that re
   expect((await readBackupManifest(path('backup'))).floors).toMatchObject({
     schemaId: 41,
     leaderEpoch: 1,
-    groupEpoch: 0,
   });
 });
 

@@ -61,14 +61,6 @@ test.each([
   expect(finish()).toEqual(expected);
 });
 
-test('a copy continues if a follower of an earlier release refuses the awaited state', () => {
-  const { cluster, responses, startCompaction, steps, want } = leading();
-  startCompaction();
-  want(false);
-  for (; responses.length > 0; cluster.pass(20)) responses.shift()!(steps.at(-1) !== 'await');
-  expect(steps.slice(-2)).toEqual(['await', 'finish']);
-});
-
 test('a copy ends with a step that the follower rejects', () => {
   const { finish, want } = leading();
   want();

@@ -74,10 +74,8 @@ class Follower {
     return this.cluster.replica(2);
   }
 
-  /** Earlier releases send no outline. */
-  begin(outline: Partial<CopyOutline> | null = {}, changes: Head = {}): boolean {
+  begin(outline: Partial<CopyOutline> = {}, changes: Head = {}): boolean {
     const step = { ...head, ...changes, step: 'begin', beginning } as const;
-    if (outline === null) return this.#send(step);
     return this.#send({ ...step, outline: { edge: EDGE, sizeBytes: 300, isDamaged: false, ...outline } });
   }
 
@@ -94,8 +92,8 @@ class Follower {
   }
 
   /** Sends the steps until one is rejected, and returns what became of the log. */
-  copy(outline: Partial<CopyOutline> | null, changes: Head = {}): string {
-    const edge = outline?.edge ?? EDGE;
+  copy(outline: Partial<CopyOutline>, changes: Head = {}): string {
+    const edge = outline.edge ?? EDGE;
     const isDone =
       this.begin(outline, changes) &&
       this.add(undefined, changes) &&
@@ -116,7 +114,7 @@ class Follower {
   }
 }
 
-test.each<[string, string, number, Partial<CopyOutline> | null]>([
+test.each<[string, string, number, Partial<CopyOutline>]>([
   ['takes half of the free space', 'replaced', 600, {}],
   ['takes more than half', 'dropped', 599, {}],
   ['just fits without the log', 'dropped', 600, { sizeBytes: 1_500 }],
@@ -131,8 +129,6 @@ test.each<[string, string, number, Partial<CopyOutline> | null]>([
   ['has no newer commit and does not fit', 'kept', 399, { edge: { ...EDGE, stateIndex: 2 } }],
   ['has nothing new', 'up to date', 0, { edge: KNOWN_EDGE }],
   ['ends in a later term than its leader has', 'kept', 599, { edge: { ...EDGE, term: 2 } }],
-  ['has no outline, and twice the log is free', 'replaced', 2_000, null],
-  ['has no outline, and less is free', 'dropped', 1_999, null],
 ])('if the copy %s, the log is %s', (_, expected, usableBytes, outline) => {
   expect(new Follower(usableBytes).copy(outline)).toBe(expected);
 });
@@ -156,40 +152,17 @@ test('only a log that awaits repair takes a whole copy, and not from an earlier 
   expect(follower.copy({}, { isWhole: true })).toBe('replaced');
 });
 
-test.each([
-  [{}, 'dropped'],
-  [null, 'replaced'],
-])('with little room and the outline %j, a damaged log is %s', (outline, expected) => {
+test('with little room, a damaged log is dropped', () => {
   const follower = new Follower(400);
   follower.replica.membership.noteDamage('a checksum is wrong');
   follower.replica.membership.leaveForCopy();
-  expect(follower.copy(outline, { isWhole: true })).toBe(expected);
+  expect(follower.copy({}, { isWhole: true })).toBe('dropped');
 });
 
-describe('a copy without an outline and without room', () => {
-  test('replaces the log if it turns out to have no entries', () => {
-    const follower = new Follower(0);
-    const edge = { ...EDGE, index: 7, nextOffset: 7, stateIndex: 7, compactedIndex: 7 };
-    expect([follower.begin(null), follower.add([]), follower.finish(edge)]).toEqual([true, true, true]);
-    expect(follower.replica.log.endOffset).toBe(7);
-  });
-
-  test('fails and leaves the log if it has no newer commit', () => {
-    const follower = new Follower(0);
-    expect([follower.begin(null), follower.add(), follower.finish({ ...EDGE, stateIndex: 2 })]).toEqual([
-      true,
-      true,
-      false,
-    ]);
-    expect(follower.replica.log.endOffset).toBe(1);
-  });
-});
-
-test.each<[string, number, Partial<CopyOutline> | null, number[]]>([
+test.each<[string, number, Partial<CopyOutline>, number[]]>([
   ['has just begun', 300, {}, []],
   ['has written a part', 100, {}, [8, 9]],
   ['has exceeded its outline', 0, { sizeBytes: 100 }, [8, 9]],
-  ['has no outline', 1_000, null, []],
 ])('a copy that %s reserves %i bytes', (_, reservedBytes, outline, indexes) => {
   const follower = new Follower();
   follower.begin(outline);
@@ -323,29 +296,12 @@ test('entries that the disk does not take are rejected', () => {
   expect(follower.add([9])).toBe(false);
 });
 
-test('a copy without an outline that turns out to have nothing new leaves the log', () => {
-  const follower = new Follower();
-  expect([follower.begin(null), follower.finish(KNOWN_EDGE), follower.replica.log.endOffset]).toEqual([
-    true,
-    true,
-    1,
-  ]);
-});
-
 test('the warning reports no negative space while other copies have reserved more than is free', () => {
   const follower = new Follower();
   follower.begin();
   follower.usableBytes = 0;
   for (let count = 0; count < 4; count++) follower.begin({}, EMPTY_LOG);
   expect(follower.lines).toEqual([expect.stringContaining('needs 400 bytes, and 0 are available')]);
-});
-
-test('a log that becomes the source of a copy is not dropped at the end of a copy without an outline', () => {
-  const follower = new Follower(0);
-  follower.begin(null);
-  follower.add();
-  follower.replica.onCopyBegun();
-  expect([follower.finish(), follower.replica.log.isDropped]).toEqual([false, false]);
 });
 
 test('a partition that is deleted while it drops its log is not opened again', () => {

@@ -86,15 +86,6 @@ test('a new leader holds the newest entries for a follower whose position it doe
   expect([-1, 4_000].map((usableBytes) => boundOn(2, usableBytes))).toEqual([0, 3]);
 });
 
-test('under a leader of an earlier release, a follower compacts only while all replicas are present', () => {
-  const { boundOn, cluster } = withAbsentNode();
-  cluster.node(1).peers!.removeHandler('partition.compaction-bounds');
-  expect(boundOn(2)).toBe(0);
-  cluster.start(3);
-  cluster.pass(500);
-  expect(boundOn(2)).toBe(5);
-});
-
 test('nothing is held for a follower that cannot write', () => {
   const { boundOn, brokenIds } = withAbsentNode();
   brokenIds.push(3);
@@ -168,7 +159,7 @@ test('a node requests each bound from the leader of that partition, if it knows 
   ]);
 });
 
-test('a leader that is silent is not taken for one of an earlier release', () => {
+test('a follower does not compact while its leader is silent', () => {
   const { boundOn, cluster } = withAbsentNode('compact', [[1, 2]]);
   cluster.node(1).peers!.onRequest('partition.compaction-bounds', () => {});
   expect(boundOn(2)).toBe(0);

@@ -100,7 +100,7 @@ test.each([
   'a leader with the policy %s checks the starts that it is asked for',
   async (policy, expected) => {
     const { cluster, idOf, starts } = await start([9, 9, 9], { name: 'cleanup.policy', value: policy });
-    const call = peerCall({ name: 'shorten-logs', since: '', request: json(), response: json() });
+    const call = peerCall({ name: 'shorten-logs', request: json(), response: json() });
     const request = [
       ...[5, -1, 2.5, '3', 1].map((offset) => [idOf('events'), 0, offset]),
       [idOf('state'), 0, 1],

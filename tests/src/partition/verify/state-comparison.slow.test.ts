@@ -47,7 +47,6 @@ async function compareWith(
     await cluster.eventually(() => isComplete || requests.length > 0);
   return {
     messages: comparison.findings.map(({ message }) => message),
-    olderNodeIds: comparison.olderNodeIds,
   };
 }
 
@@ -250,11 +249,6 @@ test('the other replicas are compared if one is older, fails or restarts', async
   await write(historyOf('2:b=x 2:abort 1:a=x 1:commit'));
   await compactWrongly(replicas, aborted(1, 2, 3));
   const lost = expect.stringContaining('on node 1, but is missing on node 3');
-  const older = { failure: 'unsupported', reason: '' } as const;
-  expect(await compareWith(replicas, async (nodeId) => (nodeId === 2 ? older : undefined))).toEqual({
-    messages: [lost],
-    olderNodeIds: [2],
-  });
   const atKeys = async (act: () => Promise<NoPage | undefined>) =>
     (
       await compareWith(replicas, async (nodeId, { kind }) =>

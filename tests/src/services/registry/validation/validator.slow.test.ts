@@ -8,10 +8,7 @@ import {
   validateBatch,
 } from '../../../../../protocol/batch';
 import { checkSchemaValidation, resolveSchemaValidation } from '../../../../../src/config/schema-validation';
-import {
-  checkBrokerValidates,
-  checkTopicValidation,
-} from '../../../../../src/metadata/controller/schema-validation';
+import { checkTopicValidation } from '../../../../../src/metadata/controller/schema-validation';
 import { emptyImage, ImageEdit } from '../../../../../src/metadata/image';
 import type { MetadataRecord } from '../../../../../src/metadata/records';
 import type { SchemaRejection } from '../../../../../src/partition/schema-check';
@@ -426,28 +423,9 @@ describe('settings', () => {
     ['t', {}, [{ hasRegistry: true }, {}], undefined],
     ['t', {}, [{}], 'no broker has the schema registry on'],
     ['t', COUNT, [{}], undefined],
-    ['t', {}, [{ hasRegistry: true }, { olderShareLevel: 1 }], 'broker 1 runs an older release'],
     ['_schemas', {}, [{ hasRegistry: true }], 'the broker itself writes its records'],
   ])('validation of %s that had %o, with the brokers %j', (name, before, brokers, reason) => {
     const error = checkTopicValidation(name, mapOf(before), mapOf(PAYLOAD), imageOf(brokers));
     expect(error?.errorMessage).toEqual(reason && expect.stringContaining(reason));
-  });
-
-  test('a broker of an older release cannot join while a topic is validated', () => {
-    const topic: MetadataRecord = {
-      kind: 'topic',
-      name: 't',
-      topicId: '11111111-0000-4000-8000-000000000000',
-    };
-    const validated = imageOf([], topic, {
-      kind: 'topic-config',
-      topicName: 't',
-      name: 'key.schema.validation',
-      value: 'id',
-    });
-    const older = broker(1, { olderShareLevel: 1 });
-    expect(checkBrokerValidates(older, imageOf([], topic))).toBeNull();
-    expect(checkBrokerValidates(broker(1, {}), validated)).toBeNull();
-    expect(checkBrokerValidates(older, validated)?.errorMessage).toContain('schema validation of topic t');
   });
 });
