@@ -69,9 +69,9 @@ test.each(earlierReleases())(
   },
 );
 
-test('the changelog has a section for each release, newest first', () => {
+test('the changelog has a section for the current release only', () => {
   const headings = [...read('CHANGELOG.md').matchAll(/^## (\S+)/gm)].map(([, heading]) => heading);
-  expect(headings).toEqual(releases.map((release) => release.version).reverse());
+  expect(headings).toEqual([current.version]);
 });
 
 test('the notes for an upgrade come first in their section of the changelog', () => {
