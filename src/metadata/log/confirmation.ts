@@ -6,6 +6,7 @@
 import type { DeletionGuard } from '../../base/deletion-guard';
 import type { MonotonicClock, Timer } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
+import { CONFIRMED, type DeletionState, nextState, type Wait } from './deletion-state';
 import type { HistoryDispute, QuorumView } from './history-dispute';
 import type { MetadataLag } from './lag';
 
@@ -16,8 +17,6 @@ const AGE_MS_MAX = 2_000;
 const CONTROLLER_CHECKS_MIN = 2;
 /** The brokers may all have been paused, and the controller gets this long to make contact again. */
 const BROKERS_CHECKS_MIN = 8;
-/** A shorter wait is routine: an election, or a change that is under way. */
-const SUSPENDED_CHECKS_MIN = 8;
 
 export interface ImageConfirmationOptions {
   readonly clock: MonotonicClock;
@@ -29,18 +28,15 @@ export interface ImageConfirmationOptions {
   readonly isSpaceAwaited: () => boolean;
 }
 
-/** `overridden`: the image is not confirmed, but applies because a disk is full. */
-type Wait = 'behind' | 'disputed' | 'unconfirmed' | 'overridden';
-
 export class ImageConfirmation implements DeletionGuard {
   readonly #options: ImageConfirmationOptions;
+  #state: DeletionState = CONFIRMED;
   #timer: Timer | null = null;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   #confirmedAtMs = Number.NEGATIVE_INFINITY;
-  /** These count consecutive checks: with each kind of contact, and without a confirmation. */
+  /** These count consecutive checks with each kind of contact. */
   #controllerChecks = 0;
   #brokersChecks = 0;
-  #waitingChecks = 0;
   /** Each is logged once for each wait, because a disk may fill and empty many times. */
   readonly #logged = new Set<Wait>();
 
@@ -75,23 +71,21 @@ export class ImageConfirmation implements DeletionGuard {
     return this.#brokersChecks >= BROKERS_CHECKS_MIN && this.#missingBrokerIds.length === 0;
   }
 
+  /** What has happened since the last check can end an override, but not begin one. */
   get mayDelete(): boolean {
-    if (this.isConfirmed) return true;
-    if (this.#wait !== 'overridden') return false;
-    // The deletion may free the disk before the next check.
-    this.#log();
-    return true;
+    const wait = this.#wait;
+    return wait === null || (wait === 'overridden' && this.#state.name === wait && !this.#wasPaused);
   }
 
   /** Deletions have waited for longer than is routine. */
   get isSuspended(): boolean {
-    const wait = this.#wait;
-    return wait !== null && wait !== 'overridden';
+    const { name } = this.#state;
+    return name !== 'confirmed' && name !== 'waiting' && !this.#wasPaused && !this.mayDelete;
   }
 
-  /** null unless the wait has lasted, without a pause of this process. */
+  /** null if the image is confirmed. */
   get #wait(): Wait | null {
-    if (this.#waitingChecks < SUSPENDED_CHECKS_MIN || this.#wasPaused || this.isConfirmed) return null;
+    if (this.isConfirmed) return null;
     const { dispute, isSpaceAwaited, lag } = this.#options;
     if (dispute.hasOtherHistory || dispute.isRejected) return 'disputed';
     if (lag.isBehind) return 'behind';
@@ -121,7 +115,7 @@ export class ImageConfirmation implements DeletionGuard {
     this.#brokersChecks = counts && this.#missingBrokerIds.length === 0 ? this.#brokersChecks + 1 : 0;
     if (this.#controllerChecks >= CONTROLLER_CHECKS_MIN || this.#brokersChecks >= BROKERS_CHECKS_MIN)
       this.#confirmedAtMs = this.#checkedAtMs;
-    this.#waitingChecks = wasPaused || this.isConfirmed ? 0 : this.#waitingChecks + 1;
+    this.#state = nextState(this.#state, this.#wait, wasPaused);
     this.#log();
   }
 
@@ -144,9 +138,10 @@ export class ImageConfirmation implements DeletionGuard {
     const { logger, view } = this.#options;
     // A dedicated controller has no records.
     if (!view.image().brokers.has(view.nodeId)) return;
-    const wait = this.#wait;
-    if (wait === null) {
-      if (this.#logged.size === 0 || !this.isConfirmed) return;
+    const wait = this.#state.name;
+    if (wait === 'waiting') return;
+    if (wait === 'confirmed') {
+      if (this.#logged.size === 0) return;
       this.#logged.clear();
       logger.info('The settings of this broker are confirmed again, and retention continues');
       return;

@@ -85,7 +85,8 @@ test.each<[string, Situation, boolean, boolean]>([
     !mayDelete,
     mayDelete ? 0 : 1,
   ]);
-  expect(after({ isFull: true }, 0)).toBe(mayDeleteIfFull);
+  // An override begins at the next check, which logs it.
+  expect([after({ isFull: true }, 0), after({}, 250)]).toEqual([mayDelete, mayDeleteIfFull]);
 });
 
 test('a rejection lasts until the node follows or is unregistered, and a slow start does not', () => {
