@@ -1,6 +1,6 @@
 /** Decides whether the registry skips ids after an import. */
 import { join } from 'node:path';
-import { schemaIdMaxOf } from '../../../data-dir/rewound-start';
+import { schemaIdMaxOf } from '../../../data-dir/stored-ids';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { textIfThere } from '../files';
 import { EXPORT_COMMENT, META_PROPERTIES } from '../log-directory';
