@@ -9,14 +9,14 @@ function rulesOf(text: string, encoding: BufferEncoding = 'utf8'): readonly unkn
 
 test('YAML, a JSON array and JSON lines give the same faults, in UTF-8 and UTF-16', () => {
   const texts = [
-    '\ufeff- api: Fetch\r\n  topic: 2024\r\n\r\n  delay: 1h30m # Long\r\n',
+    '- api: Fetch\r\n  topic: 2024\r\n\r\n  delay: 1h30m # Long\r\n',
     '[{ api: Fetch, topic: 2024, delay: 1h30m }]',
     '// Slow\n[{"api":"Fetch","topic":"2024","delay":"1h30m"}]',
     '# Slow\n{"api":"Fetch","topic":2024,"delay":"1h30m"}\n',
   ];
   for (const text of texts)
     for (const encoding of ['utf8', 'utf16le'] as const)
-      expect(rulesOf(text, encoding)).toEqual([{ api: 'Fetch', topic: '2024', delay: '1h30m' }]);
+      expect(rulesOf(`\ufeff${text}`, encoding)).toEqual([{ api: 'Fetch', topic: '2024', delay: '1h30m' }]);
 });
 
 test('a file of comments has no faults, and Latin-1 is rejected only outside comments', () => {

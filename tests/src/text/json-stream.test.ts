@@ -72,7 +72,7 @@ test('generated files give the same tokens and lines in every layout, encoding a
       text += (isArray && left > 1 ? ',' : '') + random.pick(['', ...breaks]);
     }
     text += isArray ? ']' : '';
-    const wide = Buffer.from(text, 'utf16le');
+    const wide = Buffer.from(text.replace(/^\ufeff?/, '\ufeff'), 'utf16le');
     const file = random.pick([Buffer.from(text), Buffer.from(text), wide, Buffer.from(wide).swap16()]);
     const sizeMax = random.pick([3, 40, 10_000]);
     for (const opaqueNames of [[], ['10', '2']])

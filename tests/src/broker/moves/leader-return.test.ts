@@ -15,7 +15,7 @@ test.each([
   cluster.crash(3, 'process');
   await cluster.eventually(() => cluster.leaders[0] === 1);
   await cluster.pass(awayMs);
-  await cluster.launch(3);
+  await cluster.until(cluster.launch(3));
   await cluster.eventually(() => cluster.leaders[0] === 3, 2 * INTERVAL_MS);
   expect(Math.floor(cluster.world.scheduler.nowMs / INTERVAL_MS)).toBe(checkCount);
 });

@@ -85,7 +85,7 @@ test.each([
   ['a line of kcat', ['{"topic":"t","tstype":"create","ts":1,"key":"7","payload":"{\\"id\\":7.0}"}']],
   ['a seed file', ['{"topic":"t","partitions":1}', '{"topic":"t","key":7,"value":{"id":7.0}}']],
 ])('--json reads %s', (_, lines) => {
-  for (const input of [lines, Buffer.from(lines.join('\r\n'), 'utf16le')])
+  for (const input of [lines, Buffer.from(`\ufeff${lines.join('\r\n')}`, 'utf16le')])
     expect(read(input, { json: true })).toMatchObject([
       { key: Buffer.from('7'), value: Buffer.from('{"id":7.0}') },
     ]);

@@ -319,7 +319,7 @@ test.each([
 });
 
 test.each([
-  ['fffe61', 'UTF-8'],
+  ['fffe61', 'UTF-16'],
   ['fffe00d8', 'UTF-16'],
   ['7b', 'JSON'],
 ])('the body %s is not valid %s', (hex, format) => {

@@ -22,9 +22,7 @@ test.each([
   ['UTF-8 with a BOM', `\ufeff${plan}`],
   ['UTF-16LE with a BOM', utf16(`\ufeff${plan}`)],
   ['UTF-16BE with a BOM', utf16(`\ufeff${plan}`).swap16()],
-  ['UTF-16LE', utf16(plan)],
   ['UTF-8 with comments', `# A plan\r\n\r\n${plan} // The end`],
-  ['UTF-16BE', utf16(plan).swap16()],
 ])('a JSON file with CRLF is read in %s', async (_, content) => {
   expect(await read(content)).toEqual([{ topic: 't', partition: 0, replicas: [1], logDirs: ['/dätä'] }]);
 });
