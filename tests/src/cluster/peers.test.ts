@@ -339,9 +339,9 @@ test('a node with another cluster, a used id or an unknown version is refused, a
     return cluster.nodes.map((node) => node.news());
   };
   expect({
-  cluster: refusal({ clusterId: () => 'two' }),
-  version: refusal({ formats: [4, 5] })
-}).toMatchInlineSnapshot(`
+    cluster: refusal({ clusterId: () => 'two' }),
+    version: refusal({ formats: [4, 5] }),
+  }).toMatchInlineSnapshot(`
 {
   "cluster": [
     [
