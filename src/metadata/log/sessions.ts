@@ -23,10 +23,13 @@ export class BrokerSessions {
   readonly #options: BrokerSessionsOptions;
   readonly #timers = new Map<number, Timer>();
   readonly #lostAtMs = new Map<number, number>();
+  /** A node that was found before `#startMs` has no entry. */
   readonly #foundAtMs = new Map<number, number>();
+  readonly #startMs: number;
 
   constructor(options: BrokerSessionsOptions) {
     this.#options = options;
+    this.#startMs = options.clock.nowMs();
   }
 
   close(): void {
@@ -42,8 +45,8 @@ export class BrokerSessions {
 
   /** How long this broker has been in contact with `nodeId` without a break; 0 while out of contact. */
   presentMs(nodeId: number): number {
-    const foundAtMs = this.#foundAtMs.get(nodeId);
-    return foundAtMs === undefined ? 0 : this.#options.clock.nowMs() - foundAtMs;
+    if (this.#lostAtMs.has(nodeId)) return 0;
+    return this.#options.clock.nowMs() - (this.#foundAtMs.get(nodeId) ?? this.#startMs);
   }
 
   /** Clients should no longer be sent to that broker, though its session may not have ended. */
@@ -59,7 +62,6 @@ export class BrokerSessions {
   }
 
   onPeerDown({ nodeId }: PeerIdentity): void {
-    this.#foundAtMs.delete(nodeId);
     if (this.#timers.has(nodeId)) return;
     const { clock, sessionTimeoutMs } = this.#options;
     if (!this.#lostAtMs.has(nodeId)) this.#lostAtMs.set(nodeId, clock.nowMs());
