@@ -3,7 +3,19 @@ import { InputError } from '../text/encoding';
 import { JsonParser } from '../text/json-syntax';
 import { type Budget, checkDepth, DEPTH_MAX, lookUpSteps } from './budget';
 import { LayoutMap, type LayoutTree } from './json-layout';
-import { decimalEnd, literalEnd, QUOTE, stringEnd, verbatimStringEnd } from './json-tokens';
+import {
+  CLOSE_ARRAY,
+  CLOSE_OBJECT,
+  COLON,
+  COMMA,
+  decimalEnd,
+  literalEnd,
+  OPEN_ARRAY,
+  OPEN_OBJECT,
+  QUOTE,
+  stringEnd,
+  verbatimStringEnd,
+} from './json-tokens';
 
 export class JsonNumber {
   /** @param text  As written, in JSON's syntax. */
@@ -63,12 +75,6 @@ const STEPS_PER_VALUE = 12;
 const BYTES_PER_STEP = 8;
 /** Larger input ignores `layouts`, so that the copy needs no share of the memory limits. */
 const TRANSIENT_SIZE_BYTES_MAX = 1 << 20;
-const COMMA = 0x2c;
-const COLON = 0x3a;
-const OPEN_ARRAY = 0x5b;
-const CLOSE_ARRAY = 0x5d;
-const OPEN_OBJECT = 0x7b;
-const CLOSE_OBJECT = 0x7d;
 /** White space, the start of a comment, and what may not follow a comma. */
 const NEEDS_CARE = new Uint8Array(256);
 for (const byte of Buffer.from(' \n\r\t/]}')) NEEDS_CARE[byte] = 1;

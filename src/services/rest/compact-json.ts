@@ -5,12 +5,23 @@
 import { isUtf8 } from 'node:buffer';
 import { assert } from '../../base/assert';
 import { JsonNumber, type JsonObject, type JsonValue } from '../../schema/json';
-import { decimalEnd, hasTextAt, literalEnd, QUOTE } from '../../schema/json-tokens';
+import {
+  BACKSLASH,
+  CLOSE_ARRAY,
+  CLOSE_OBJECT,
+  COLON,
+  COMMA,
+  decimalEnd,
+  hasTextAt,
+  literalEnd,
+  OPEN_ARRAY,
+  OPEN_OBJECT,
+  QUOTE,
+} from '../../schema/json-tokens';
 import { CompactJson, parseBody } from './fields';
 import { isBlank } from './json-split';
 import { SMALL_BYTES, UNCHARGED_BYTES } from './large-json';
 
-const [BACKSLASH, COMMA, COLON, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] = Buffer.from('\\,:{}[]');
 /** A record with another field names a schema, or is invalid. */
 const NAMES = ['value', 'key', 'data', 'type', 'partition', 'partition_id', 'timestamp', 'headers', 'id'];
 const TYPES = ['JSON', 'STRING', 'BINARY', 'json', 'string', 'binary'];
@@ -41,7 +52,7 @@ class Reader {
     return undefined;
   }
 
-  #take(byte: number | undefined): boolean {
+  #take(byte: number): boolean {
     if (this.peek() !== byte) return false;
     this.at++;
     return true;

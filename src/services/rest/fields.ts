@@ -64,7 +64,8 @@ export function choiceOf<T extends string>(
   choices: readonly T[],
   errorCode = 400,
 ): T {
-  const choice = choices.find((one) => one.toLowerCase() === text.toLowerCase());
+  const lower = text.toLowerCase();
+  const choice = choices.find((one) => one === lower) ?? choices.find((one) => one.toLowerCase() === lower);
   if (choice === undefined) throw new RestError(errorCode, `${what} must be one of ${choices.join(', ')}`);
   return choice;
 }

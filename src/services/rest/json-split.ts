@@ -4,11 +4,19 @@
  */
 
 import { type MemoryAccount, RECORD_BYTES, VALUE_BYTES } from '../../http/memory';
+import {
+  BACKSLASH,
+  CLOSE_ARRAY,
+  CLOSE_OBJECT,
+  COLON,
+  COMMA,
+  OPEN_ARRAY,
+  OPEN_OBJECT,
+  QUOTE,
+} from '../../schema/json-tokens';
 import { badRequest, RestError, RestErrorCode } from './errors';
 import type { Pacer } from './pacer';
 
-const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] =
-  Buffer.from('"\\,:{}[]');
 /** Scanning this much takes about a millisecond while the code is cold. */
 const SLICE_BYTES = 16 * 1024;
 const CHARGED_TOGETHER = 64;
@@ -22,20 +30,37 @@ class Nesting {
   #isInString = false;
   #isEscaped = false;
 
-  /** Returns false within a string, including its closing quote. */
-  step(byte: number): boolean {
-    if (this.#isInString) {
-      if (this.#isEscaped) this.#isEscaped = false;
-      else if (byte === BACKSLASH) this.#isEscaped = true;
-      else if (byte === QUOTE) this.#isInString = false;
-      return false;
+  /**
+   * Reads up to and including the next byte that is not within a string, and after which the depth is at most `depthMax`.
+   * An opening quote counts as such a byte. Returns its position, or `end`.
+   */
+  next(bytes: Buffer, from: number, end: number, depthMax: number): number {
+    let { depth } = this;
+    let [isInString, isEscaped] = [this.#isInString, this.#isEscaped];
+    let at = from;
+    for (; at < end; at++) {
+      const byte = bytes[at];
+      if (isInString) {
+        if (isEscaped) isEscaped = false;
+        else if (byte === QUOTE) isInString = false;
+        else if (byte === BACKSLASH) isEscaped = true;
+        continue;
+      }
+      if (byte === QUOTE) isInString = true;
+      else if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) depth++;
+      else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) depth--;
+      if (depth <= depthMax) break;
     }
-    if (byte === QUOTE) this.#isInString = true;
-    else if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) this.depth++;
-    else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) this.depth--;
-    return true;
+    this.depth = depth;
+    this.#isInString = isInString;
+    this.#isEscaped = isEscaped;
+    return at;
   }
 }
+
+/** Where the slice that contains `at` ends. */
+const sliceEnd = (bytes: Buffer, at: number): number =>
+  Math.min(bytes.length, at - (at % SLICE_BYTES) + SLICE_BYTES);
 
 /** Returns the elements of the array in the body's member `name`, and the body with that array emptied. */
 export async function splitArray(
@@ -52,10 +77,13 @@ export async function splitArray(
   let nameStart = 0;
   let arrayStart = -1;
   let elementStart = -1;
-  for (let at = 0; at < body.length; at++) {
-    if (at % SLICE_BYTES === SLICE_BYTES - 1 && pacer.isDue) await pacer.pause();
+  for (let from = 0; from < body.length; ) {
+    if (from % SLICE_BYTES === 0 && from > 0 && pacer.isDue) await pacer.pause();
+    const end = sliceEnd(body, from);
+    const at = nesting.next(body, from, end, 2);
+    from = Math.min(at + 1, end);
+    if (at === end) continue;
     const byte = body[at]!;
-    if (!nesting.step(byte)) continue;
     if (elementStart < 0) {
       if (byte === QUOTE && nesting.depth === 1) nameStart = at;
       if (byte !== OPEN_ARRAY || nesting.depth !== 2) continue;
@@ -107,10 +135,13 @@ export async function splitContainer(
   const members: Member[] = [];
   let name: Buffer | null = null;
   let start = 1;
-  for (let at = 0; at < bytes.length; at++) {
-    if (at % SLICE_BYTES === SLICE_BYTES - 1 && pacer.isDue) await pacer.pause();
+  for (let from = 0; from < bytes.length; ) {
+    if (from % SLICE_BYTES === 0 && from > 0 && pacer.isDue) await pacer.pause();
+    const end = sliceEnd(bytes, from);
+    const at = nesting.next(bytes, from, end, 1);
+    from = Math.min(at + 1, end);
+    if (at === end) continue;
     const byte = bytes[at]!;
-    if (!nesting.step(byte) || nesting.depth > 1) continue;
     const isEnd = nesting.depth === 0;
     if (isEnd && (at < bytes.length - 1 || byte !== (isObject ? CLOSE_OBJECT : CLOSE_ARRAY))) throw invalid();
     const endsName: boolean = isObject && name === null && byte === COLON;
@@ -171,7 +202,8 @@ export class ObjectStream {
           throw badRequest('The request body must be a sequence of JSON objects');
         start = at;
       }
-      if (nesting.step(byte) && nesting.depth === 0) yield this.#complete(chunk.subarray(start, at + 1));
+      at = nesting.next(chunk, at, chunk.length, 0);
+      if (at < chunk.length) yield this.#complete(chunk.subarray(start, at + 1));
     }
     if (nesting.depth > 0) this.#hold(chunk.subarray(start));
   }

@@ -1,23 +1,23 @@
-/** Writes JSON records through the HTTP API, with four requests of 500 records at a time. */
+/** Writes JSON records through the HTTP API, with 16 requests of 500 records at a time. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { compare, orderOf, type Settings, type Stage, withBoth } from './stage';
 
-const [RECORDS, LANES] = [500, 4];
+const [RECORDS, LANES] = [500, 16];
 const ids = Array.from({ length: RECORDS }, (_, id) => id);
 
 const VERSIONS = [
   {
     title: 'HTTP writes, v2',
-    requests: 200,
+    requests: 400,
     type: 'application/vnd.kafka.json.v2+json',
     pathOf: (topic: string) => `/topics/${topic}`,
     body: JSON.stringify({ records: ids.map((id) => ({ key: `k${id}`, value: orderOf(id) })) }),
   },
   {
     title: 'HTTP writes, v3',
-    requests: 100,
+    requests: 200,
     type: 'application/json',
     pathOf: (topic: string, clusterId: string) => `/v3/clusters/${clusterId}/topics/${topic}/records`,
     body: ids

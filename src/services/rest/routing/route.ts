@@ -78,12 +78,12 @@ const PIECE_LENGTH = 64 * 1024;
 export function* listPieces<T>(
   prefix: string,
   items: readonly T[],
-  toJson: (item: T) => unknown,
+  print: (item: T) => string,
   suffix: string,
 ): Generator<string> {
   let piece = `${prefix}[`;
   for (const [index, item] of items.entries()) {
-    piece += `${index === 0 ? '' : ','}${JSON.stringify(toJson(item))}`;
+    piece += `${index === 0 ? '' : ','}${print(item)}`;
     if (piece.length < PIECE_LENGTH) continue;
     yield piece;
     piece = '';

@@ -156,7 +156,7 @@ async function encodeAll(
       );
     };
     const timestamp = fields.timestamp('timestamp') ?? defaults.nowMs;
-    // An await costs more than the rest of an ordinary record.
+    // An ordinary record needs no await, which would cost much of its time.
     let key = bytesOf('key');
     if (key instanceof Promise) key = await key;
     let value = bytesOf('value');
@@ -182,13 +182,13 @@ function responseFor(
   const failures = new Map([...errors].map((error) => [error, restErrorFor(call.caller, error)]));
   const status =
     [...failures.values()].find((one) => one.status === 401 || one.status === 403)?.status ?? 200;
-  const offsetJson = (result: Acknowledgement | Error): unknown => {
+  const offsetJson = (result: Acknowledgement | Error): string => {
     if (!(result instanceof Error))
-      return { partition: result.partition, offset: result.offset, error_code: null, error: null };
+      return `{"partition":${result.partition},"offset":${result.offset},"error_code":null,"error":null}`;
     const failure = failures.get(result)!;
     const isKept = [401, 403, 500].includes(failure.status);
     const errorCode = isKept ? failure.errorCode : RestErrorCode.KAFKA_ERROR;
-    return { partition: null, offset: null, error_code: errorCode, error: failure.message };
+    return JSON.stringify({ partition: null, offset: null, error_code: errorCode, error: failure.message });
   };
   const ids = `,"key_schema_id":${schemas.key?.id ?? null},"value_schema_id":${schemas.value?.id ?? null}}`;
   const pieces = listPieces('{"offsets":', results, offsetJson, ids);

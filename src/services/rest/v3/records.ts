@@ -4,12 +4,24 @@ import type { Acknowledgement } from '../../../client/produce/batching-producer'
 import type { ApiResponse } from '../../../http/api';
 import { SMALL_BODY_BYTES } from '../../../http/api-exchange';
 import { TEXT_FACTOR } from '../../../http/memory';
+import type { JsonValue } from '../../../schema/json';
+import type { Framing } from '../../../text/framing-names';
 import { readPlainRecord } from '../compact-json';
 import type { RestSchemaVersion } from '../context';
 import { writeDenial } from '../denials';
 import { badRequest, RestError, RestErrorCode, restErrorFor, restErrorOf } from '../errors';
 import { Fields, INT32_MAX } from '../fields';
-import { encode, FORMATS, formatOf, headersOf, JSON_TYPE, type Side, schemaTypeOf } from '../formats';
+import {
+  encode,
+  FORMATS,
+  type Format,
+  formatOf,
+  headersOf,
+  JSON_TYPE,
+  NO_HEADERS,
+  type Side,
+  schemaTypeOf,
+} from '../formats';
 import { ObjectStream } from '../json-split';
 import { parseInTurns } from '../large-json';
 import { Pacer } from '../pacer';
@@ -36,7 +48,29 @@ const BATCH_ENTRIES_MAX = 1_000;
 
 interface Encoded extends Write {
   /** What the result says about the key and the value. */
-  readonly info: Readonly<Record<Side, unknown>>;
+  readonly info: string;
+}
+
+interface EncodedSide {
+  readonly payload: Buffer | null;
+  readonly format: Format;
+  readonly schema: RestSchemaVersion | null;
+  readonly framing: Framing | null;
+}
+
+const TYPE_NAMES = new Map(FORMATS.map((format) => [format, format.toUpperCase()]));
+
+/** A member of a result, with a comma before it. */
+function infoOf(side: Side, encoded: EncodedSide | null, stored: Buffer | null): string {
+  if (encoded === null) return '';
+  const { format, schema } = encoded;
+  const ofSchema = schema && {
+    subject: schema.subject,
+    schema_id: schema.id,
+    schema_version: schema.version,
+  };
+  const members = ofSchema === null ? '' : `,${JSON.stringify(ofSchema).slice(1, -1)}`;
+  return `,"${side}":{"type":"${TYPE_NAMES.get(format)}"${members},"size":${stored?.length ?? 0}}`;
 }
 
 /** Encodes and writes records that arrived together. They share their schema look-ups. */
@@ -52,62 +86,62 @@ class Window {
     this.#framer = new RecordFramer(call, call.params.topic_name!);
   }
 
-  async parse(json: Buffer, path: string, known: readonly string[]): Promise<Fields> {
-    return new Fields(
-      readPlainRecord(json, 'typed') ??
-        (await parseInTurns(json, DATA_PATHS, this.#pacer, this.call.request.memory)),
-      path,
-      known,
-    );
+  parse(json: Buffer, path: string, known: readonly string[]): Fields | Promise<Fields> {
+    const value =
+      readPlainRecord(json, 'typed') ?? parseInTurns(json, DATA_PATHS, this.#pacer, this.call.request.memory);
+    const fieldsOf = (parsed: JsonValue): Fields => new Fields(parsed, path, known);
+    return value instanceof Promise ? value.then(fieldsOf) : fieldsOf(value);
   }
 
-  /** An exception of `parse` is the record's result. */
+  /** An exception of `parse` is the record's result. An ordinary record needs no await, which would cost much of its time. */
   async add(sizeBytes: number, parse: () => Fields | Promise<Fields>): Promise<void> {
     if (this.#pacer.isDue) await this.#pacer.pause();
     try {
-      const fields = await parse();
+      let fields = parse();
+      if (fields instanceof Promise) fields = await fields;
       const timestamp = fields.timestamp('timestamp') ?? this.call.context.nowMs();
       const partition = fields.integer('partition_id', -INT32_MAX);
-      const headers = await headersOf(fields, this.#pacer);
-      const key = await this.#encode(fields, 'key', sizeBytes);
-      const value = await this.#encode(fields, 'value', sizeBytes);
+      const headers = fields.value('headers') === null ? NO_HEADERS : await headersOf(fields, this.#pacer);
+      let key = this.#encode(fields, 'key', sizeBytes);
+      if (key instanceof Promise) key = await key;
+      let value = this.#encode(fields, 'value', sizeBytes);
+      if (value instanceof Promise) value = await value;
       let record = { key: key?.payload ?? null, value: value?.payload ?? null, headers, timestamp };
       if (key?.schema) record = await this.#framer.frame(record, 'key', key.schema, key.framing);
       if (value?.schema) record = await this.#framer.frame(record, 'value', value.schema, value.framing);
       const encodedBytes = this.#encodedBytes + encodedBytesOf(record, sizeBytes);
       if (encodedBytes > 0) await this.call.request.memory.reserve('batch', encodedBytes);
       this.#encodedBytes = encodedBytes;
-      const info = {
-        key: key ? { ...key.info, size: record.key?.length ?? 0 } : undefined,
-        value: value ? { ...value.info, size: record.value?.length ?? 0 } : undefined,
-      };
+      const info = infoOf('key', key, record.key) + infoOf('value', value, record.value);
       this.#writes.push({ record, partition, info });
     } catch (error) {
       this.#writes.push(restErrorOf(error));
     }
   }
 
-  /** In the order of the records. */
-  async write(): Promise<readonly (object | RestError)[]> {
+  /** In the order of the records. A success is the JSON of its members, without braces. */
+  async write(): Promise<readonly (string | RestError)[]> {
     const { caller, clients, params } = this.call;
     const writes = this.#writes;
     const results: readonly (Acknowledgement | Error)[] = await clients
       .use(caller, ({ producer }) => writeAll(producer, params.topic_name!, writes, this.call.turns))
       .catch((error) => writes.map((write) => (write instanceof Error ? write : error)));
+    const names = JSON.stringify({ cluster_id: params.cluster_id, topic_name: params.topic_name }).slice(
+      1,
+      -1,
+    );
+    let [timeMs, time] = [Number.NaN, ''];
     return results.map((result, index) => {
       if (result instanceof Error) return recordErrorOf(this.call, result);
-      return {
-        cluster_id: params.cluster_id,
-        topic_name: params.topic_name,
-        partition_id: result.partition,
-        offset: result.offset,
-        timestamp: new Date(result.timestamp).toISOString().replace('.000Z', 'Z'),
-        ...(writes[index] as Encoded).info,
-      };
+      const { offset, partition, timestamp } = result;
+      if (timestamp !== timeMs)
+        [timeMs, time] = [timestamp, new Date(timestamp).toISOString().replace('.000Z', 'Z')];
+      const { info } = writes[index] as Encoded;
+      return `${names},"partition_id":${partition},"offset":${offset},"timestamp":"${time}"${info}`;
     });
   }
 
-  async #encode(record: Fields, side: Side, sizeBytes: number) {
+  #encode(record: Fields, side: Side, sizeBytes: number): EncodedSide | Promise<EncodedSide> | null {
     const fields = record.object(side, DATA_FIELDS);
     if (fields === null) return null;
     const type = fields.choice('type', FORMATS);
@@ -115,18 +149,16 @@ class Window {
     const unused = hasSchema ? undefined : SCHEMA_FIELDS.find((name) => fields.value(name) !== null);
     if (unused !== undefined) throw badRequest(`${fields.pathOf(unused)} needs a type that has a schema`);
     const framing = framingIn(fields, 'framing');
-    const schema = hasSchema
-      ? await this.#schema(this.#choiceOf(fields, side, type && schemaTypeOf(type)))
-      : null;
-    const format = type ?? formatOf(schema!.parsed.type);
-    const datum = { format, schema, data: fields.data('data'), sizeBytes, path: fields.pathOf('data') };
-    const payload = await encode(datum, this.call.params.topic_name!, this.call.context.runTask);
-    const ofSchema = schema && {
-      subject: schema.subject,
-      schema_id: schema.id,
-      schema_version: schema.version,
+    const encodeWith = (schema: RestSchemaVersion | null): EncodedSide | Promise<EncodedSide> => {
+      const format = type ?? formatOf(schema!.parsed.type);
+      const datum = { format, schema, data: fields.data('data'), sizeBytes, path: fields.pathOf('data') };
+      const payload = encode(datum, this.call.params.topic_name!, this.call.context.runTask);
+      return payload instanceof Promise
+        ? payload.then((bytes) => ({ payload: bytes, format, schema, framing }))
+        : { payload, format, schema, framing };
     };
-    return { payload, schema, framing, info: { type: format.toUpperCase(), ...ofSchema } };
+    if (!hasSchema) return encodeWith(null);
+    return this.#schema(this.#choiceOf(fields, side, type && schemaTypeOf(type))).then(encodeWith);
   }
 
   #choiceOf(fields: Fields, side: Side, type: SchemaChoice['type']): SchemaChoice {
@@ -162,8 +194,8 @@ function recordErrorOf({ caller }: Call, error: unknown): RestError {
   return new RestError(failure.errorCode === 422 ? 400 : 422, failure.message);
 }
 
-const lineOf = (result: object): string =>
-  `${JSON.stringify(result instanceof RestError ? result : { error_code: 200, ...result })}\r\n`;
+const lineOf = (result: string | RestError): string =>
+  result instanceof RestError ? `${JSON.stringify(result)}\r\n` : `{"error_code":200,${result}}\r\n`;
 
 /** The next chunk is read when the client has taken the results of this one. */
 async function* resultLines(call: Call): AsyncGenerator<string> {
@@ -226,7 +258,7 @@ async function produceBatch(call: Call): Promise<ApiResponse> {
   for (const [index, id] of [...ids].entries()) {
     const result = results[index]!;
     if (result instanceof RestError) failures.push({ id, ...result.toJSON() });
-    else successes.push({ id, ...result });
+    else successes.push({ id, ...JSON.parse(`{${result}}`) });
   }
   return respond(call, { successes, failures }, 207);
 }

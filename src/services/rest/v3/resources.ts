@@ -94,7 +94,12 @@ export const listResponse = <T>(
   kind: string,
   items: readonly T[],
   toJson: (item: T) => unknown,
-): ApiResponse => responseOf(200, JSON_TYPE, listPieces(listPrefix(call, kind), items, toJson, '}'));
+): ApiResponse =>
+  responseOf(
+    200,
+    JSON_TYPE,
+    listPieces(listPrefix(call, kind), items, (item) => JSON.stringify(toJson(item)), '}'),
+  );
 
 /** For a list that is too long to hold in memory. The next part is read when the client has taken this one. */
 export function streamedListResponse(

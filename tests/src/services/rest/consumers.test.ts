@@ -476,7 +476,9 @@ test('only a whole byte order mark is skipped', () => {
 
 test('a long list is printed in pieces of 64 KiB', () => {
   expect(
-    [...listPieces('', Array(3).fill('x'.repeat(32_765)), (item) => item, '')].map(({ length }) => length),
+    [...listPieces('', Array(3).fill('x'.repeat(32_765)), (item) => JSON.stringify(item), '')].map(
+      ({ length }) => length,
+    ),
   ).toEqual([65_536, 32_769]);
 });
 
