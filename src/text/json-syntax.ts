@@ -50,6 +50,23 @@ const escapedBytes: ReadonlyMap<number, number> = new Map(
 const SURROGATE = /\p{Surrogate}/u;
 const isWordByte = Array.from({ length: 128 }, (_, byte) => /[\w.+-]/.test(String.fromCharCode(byte)));
 
+/** The most common words need no string to be recognized. */
+function isNaturalNumber(bytes: Buffer, start: number, end: number): boolean {
+  for (let at = start; at < end; at++) if (bytes[at]! < 0x30 || bytes[at]! > 0x39) return false;
+  return end - start === 1 || (end > start && bytes[start] !== 0x30);
+}
+
+/** Which of these ASCII texts a string node has, without escapes. That is far cheaper than decoding it. */
+export function knownText({ end, source, start }: JsonNode, texts: readonly string[]): string | undefined {
+  for (const text of texts) {
+    if (text.length !== end - start - 2) continue;
+    let at = 0;
+    while (at < text.length && source[start + 1 + at] === text.charCodeAt(at)) at++;
+    if (at === text.length) return text;
+  }
+  return undefined;
+}
+
 export class JsonParser {
   at = 0;
   /** Counts line ends, comments and trailing commas. */
@@ -120,6 +137,7 @@ export class JsonParser {
     let end = start;
     while (end < bytes.length && isWordByte[bytes[end]!]) end++;
     if (end === bytes.length) this.#needMore();
+    if (isNaturalNumber(bytes, start, end)) return this.#leaf('number', end);
     const word = bytes.toString('latin1', start, end);
     const kind = word === 'null' ? 'null' : word === 'true' || word === 'false' ? 'boolean' : 'number';
     if (kind === 'number' && !numberPattern.test(word)) throw this.unexpected('a value');
@@ -131,11 +149,11 @@ export class JsonParser {
       throw new JsonLimitError(this.line, `the JSON exceeds the limit of ${this.valuesMax} values`);
   }
 
-  #beginsOpaqueValue({ end, start }: JsonNode): boolean {
+  #beginsOpaqueValue(name: JsonNode): boolean {
     if (this.opaqueNames.length === 0) return false;
     const byte = this.peek();
     if (byte !== OPEN_OBJECT && byte !== OPEN_ARRAY) return false;
-    return this.opaqueNames.includes(this.bytes.toString('latin1', start + 1, end - 1));
+    return knownText(name, this.opaqueNames) !== undefined;
   }
 
   #leaf(kind: JsonNode['kind'], end: number, isVerbatim = true): JsonNode {

@@ -19,7 +19,7 @@ import type { NumberedRecord } from '../../client/produce/upload';
 import { InputError, Utf8Stream } from '../../text/encoding';
 import type { Framing } from '../../text/framing-names';
 import { type JsonItem, JsonStream } from '../../text/json-stream';
-import { jsonBytesOf } from '../../text/json-syntax';
+import { jsonBytesOf, knownText } from '../../text/json-syntax';
 import type { Ranges } from '../../text/ranges';
 import { wrongUnitOf } from '../../text/time';
 import { LineSplitter, TextLines } from './lines';
@@ -74,6 +74,8 @@ export class InputRecords {
   #heldSizeBytes = 0;
   #line = 0;
   #jsonCount = 0;
+  /** The topic of the last record, which is usually that of the next. */
+  #sources: readonly string[] = [];
   #noun: 'line' | 'record' = 'line';
   /** Whether a line may contain a carriage return. */
   #mayHaveReturn = false;
@@ -118,12 +120,15 @@ export class InputRecords {
    * @throws ArgumentError  with the number of the line, after the records before it.
    */
   *add(chunk: Buffer, isLast: boolean, nowMs: number): Generator<InputRecord> {
-    const items = this.#format === 'text' ? [] : this.#json.add(chunk, isLast);
+    // Each value is parsed only when it is needed, so that it dies young.
+    let items: Iterable<JsonItem | InputError> = this.#json.items(chunk, isLast);
     let chunks = [chunk];
     if (this.#format === null) {
+      const parsed = [...items];
+      items = parsed;
       this.#held.push(chunk);
       this.#heldSizeBytes += chunk.length;
-      if (items[0] !== undefined) this.#format = this.#formatOf(items[0]);
+      if (parsed[0] !== undefined) this.#format = this.#formatOf(parsed[0]);
       else if (isLast) this.#format = this.#json.hadArray ? 'json' : 'text';
       else if (this.#heldSizeBytes > HELD_SIZE_BYTES_MAX) this.#format = 'text';
       else return;
@@ -163,7 +168,7 @@ export class InputRecords {
     }
   }
 
-  *#jsonRecords(items: readonly (JsonItem | InputError)[], nowMs: number): Generator<InputRecord> {
+  *#jsonRecords(items: Iterable<JsonItem | InputError>, nowMs: number): Generator<InputRecord> {
     for (const item of items) {
       if (item instanceof InputError) throw item;
       const record = this.#jsonRecord(item, nowMs);
@@ -187,6 +192,8 @@ export class InputRecords {
       const record = recordOf(fields, nowMs, (kind, message) => this.#warnOnce(kind, line, message));
       const { partition } = record;
       const topic = fields.get('topic');
+      if (topic?.kind === 'string')
+        this.#sources = [(topic.isVerbatim && knownText(topic, this.#sources)) || textOf(topic)];
       const bytesOf = (side: 'key' | 'value'): Buffer | null => {
         const own = fields.get(side);
         if (this.#options.encoded?.includes(side))
@@ -204,7 +211,7 @@ export class InputRecords {
       const copy = {
         timestamp: this.#options.timestamp ?? record.timestamp,
         partition,
-        source: topic?.kind === 'string' ? textOf(topic) : undefined,
+        source: topic?.kind === 'string' ? this.#sources[0] : undefined,
         key,
         value,
         headers,

@@ -19,18 +19,18 @@ export class LineSplitter {
       this.#tail = overlap === 0 ? this.#tail : recent.subarray(-overlap);
       return [];
     }
-    const bytes = this.#rest.length === 1 ? chunk : Buffer.concat(this.#rest);
-    const lines: Buffer[] = [];
     // A search in a string costs a fraction of one in a buffer, which calls native code.
     const [text, delimiter] = [recent.toString('latin1'), this.delimiter.toString('latin1')];
-    const shift = bytes.length - recent.length;
-    let from = 0;
-    for (let at = text.indexOf(delimiter); at >= 0; at = text.indexOf(delimiter, from - shift)) {
-      lines.push(bytes.subarray(from, shift + at));
-      from = shift + at + delimiter.length;
+    let at = text.indexOf(delimiter);
+    const firstSizeBytes = this.#rest.reduce((sum, { length }) => sum + length, at - recent.length);
+    const lines: Buffer[] = [Buffer.concat(this.#rest, firstSizeBytes)];
+    let from = at + delimiter.length;
+    for (at = text.indexOf(delimiter, from); at >= 0; at = text.indexOf(delimiter, from)) {
+      lines.push(recent.subarray(from, at));
+      from = at + delimiter.length;
     }
-    this.#rest = from === bytes.length ? [] : [bytes.subarray(from)];
-    this.#tail = overlap === 0 ? this.#tail : bytes.subarray(Math.max(from, bytes.length - overlap));
+    this.#rest = from === recent.length ? [] : [recent.subarray(from)];
+    this.#tail = overlap === 0 ? this.#tail : recent.subarray(Math.max(from, recent.length - overlap));
     return lines;
   }
 

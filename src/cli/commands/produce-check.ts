@@ -13,6 +13,7 @@ import { unescaped } from './record-format';
 const CHUNK_SIZE_BYTES = 256 * 1024;
 /** The survey looks for a delimiter only after this many bytes. */
 const SURVEY_STEP_BYTES = 4_096;
+const readAt = promisify(read);
 
 interface Survey {
   /** Reads the same bytes again. */
@@ -97,7 +98,7 @@ function survey(fd: number, delimiter: Buffer): Survey {
 async function* readRange(fd: number, start: number, end: number): AsyncGenerator<Buffer> {
   for (let at = start; at < end; ) {
     const buffer = Buffer.allocUnsafe(Math.min(CHUNK_SIZE_BYTES, end - at));
-    const { bytesRead } = await promisify(read)(fd, buffer, 0, buffer.length, at);
+    const { bytesRead } = await readAt(fd, buffer, 0, buffer.length, at);
     if (bytesRead === 0) throw new ArgumentError('The input file became shorter while it was read');
     at += bytesRead;
     yield buffer.subarray(0, bytesRead);

@@ -5,7 +5,7 @@ import { framingInHeaders } from '../../schema/frame-writer';
 import type { Side } from '../../schema/framing';
 import { NOT_UTF8 } from '../../text/encoding';
 import { EXPECTED_FRAMING, type Framing, isFraming } from '../../text/framing-names';
-import { type JsonNode, jsonBytesOf, membersOf, stringBytesOf } from '../../text/json-syntax';
+import { type JsonNode, jsonBytesOf, knownText, membersOf, stringBytesOf } from '../../text/json-syntax';
 import { printable } from '../../text/printable';
 import { parseTimestamp, wrongUnitOf } from '../../text/time';
 import type { ProducedRecord } from './producer';
@@ -46,10 +46,11 @@ const headerFields: readonly string[] = ['name', 'key', 'value', 'valueBase64'];
 export function fieldsOf(node: JsonNode): Fields {
   if (node.kind !== 'object') throw new Error('expected an object');
   const fields = new Map<string, JsonNode>();
-  for (const [key, value] of membersOf(node)) {
-    const name = textOf('a field name', key);
+  const { children } = node;
+  for (let at = 0; at < children.length; at += 2) {
+    const name = knownText(children[at]!, recordFields) ?? textOf('a field name', children[at]!);
     if (fields.has(name)) throw new Error(`${printable(name)}: the field occurs twice`);
-    fields.set(name, value);
+    fields.set(name, children[at + 1]!);
   }
   return fields;
 }
@@ -114,7 +115,7 @@ export function recordOf(fields: Fields, nowMs: number, warn: Warn): JsonRecord 
 
 /** @throws for an unknown framing. */
 export function framingIn(fields: Fields, side: Side): Framing | null {
-  const name = `${side}Framing`;
+  const name = side === 'key' ? 'keyFraming' : 'valueFraming';
   const node = fields.get(name);
   if (node === undefined || node.kind === 'null') return null;
   const text = node.kind === 'string' ? textOf(name, node) : '';
@@ -141,9 +142,13 @@ export const isDecodedIn = (fields: Fields, { headers = [] }: ProducedRecord, si
 
 /** The one of these fields that is set to something other than null. */
 function oneOf(fields: Fields, names: readonly string[]): string | undefined {
-  const [name, other] = names.filter((one) => (fields.get(one)?.kind ?? 'null') !== 'null');
-  if (other !== undefined) throw new Error(`${name} and ${other}: set only one of them`);
-  return name;
+  let found: string | undefined;
+  for (const name of names) {
+    if ((fields.get(name)?.kind ?? 'null') === 'null') continue;
+    if (found !== undefined) throw new Error(`${found} and ${name}: set only one of them`);
+    found = name;
+  }
+  return found;
 }
 
 function positionIn(fields: Fields, name: string): number | null {

@@ -5,9 +5,11 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { freePort } from '../../support/ports';
 import { Direction } from '../../support/wires';
-import { compare, PROGRAM, runWith, type Settings, startStage } from './stage';
+import { compare, orderOf, PROGRAM, runWith, type Settings, startStage } from './stage';
 
 const LINE = `${'x'.repeat(99)}\n`;
+/** The words before a command that gets the input in this way. */
+const SOURCES = { file: [], pipe: ['sh', '-c', 'cat | "$@"', 'sh'] };
 
 /** Delays the responses. Delayed requests would be limited by what the proxy holds. */
 async function startProxy(port: number, targetPort: number, delayMs: number): Promise<void> {
@@ -30,7 +32,7 @@ export async function benchProduce(settings: Settings, delayMs: number): Promise
   if (proxyPort !== undefined) await startProxy(proxyPort, stage.port, delayMs);
   const at = ['-b', `127.0.0.1:${proxyPort ?? stage.port}`];
   try {
-    for (const [source, prefix] of Object.entries({ file: [], pipe: ['sh', '-c', 'cat | "$@"', 'sh'] })) {
+    for (const [source, prefix] of Object.entries(SOURCES)) {
       const turn = (command: readonly string[]) => () =>
         stage.timeWrite(count, (topic) => runWith(file, [...prefix, ...command, topic, ...at]));
       const row = {
@@ -41,6 +43,39 @@ export async function benchProduce(settings: Settings, delayMs: number): Promise
         shareMax: 1.5,
       };
       await compare(row, settings.rounds);
+    }
+  } finally {
+    await stage.stop();
+  }
+}
+
+/** Against the release's command. This one reads a file twice, because it checks the records first. */
+export async function benchJsonProduce(settings: Settings): Promise<void> {
+  const [file, count] = [join(settings.folder, 'records'), Math.ceil(200_000 * settings.scale)];
+  const lineOf = (id: number): string =>
+    JSON.stringify({ topic: 'orders', key: `k${id}`, value: orderOf(id) });
+  writeFileSync(file, Array.from({ length: count }, (_, id) => lineOf(id)).join('\n'));
+  const [earlier, stage] = [await settings.earlier(), await startStage(PROGRAM, settings)];
+  try {
+    for (const [source, prefix] of Object.entries(SOURCES)) {
+      const turn = (program: string) => () =>
+        stage.timeWrite(count, (topic) =>
+          runWith(file, [
+            ...prefix,
+            process.execPath,
+            program,
+            'produce',
+            topic,
+            '--json',
+            '-b',
+            `127.0.0.1:${stage.port}`,
+          ]),
+        );
+      const sides = { other: 'the release', ours: turn(PROGRAM), theirs: turn(earlier) };
+      await compare(
+        { title: `produce --json from a ${source}`, ...sides, shareMax: source === 'file' ? 1 : 0.7 },
+        settings.rounds,
+      );
     }
   } finally {
     await stage.stop();

@@ -9,13 +9,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readOptions } from '../../support/options';
 import { benchHttpWrites } from './http-writes';
-import { benchProduce } from './produce';
+import { benchJsonProduce, benchProduce } from './produce';
 import { benchSearch } from './search';
 import { earlierProgram, type Settings } from './stage';
 
 const PARTS: Readonly<Record<string, (settings: Settings) => Promise<void>>> = {
   produce: (settings) => benchProduce(settings, 0),
   'delayed-produce': (settings) => benchProduce(settings, 10),
+  'json-produce': benchJsonProduce,
   http: benchHttpWrites,
   search: benchSearch,
 };

@@ -120,8 +120,8 @@ export interface Row {
   /** Each returns the seconds of one turn. */
   readonly ours: () => Promise<number>;
   readonly theirs: () => Promise<number>;
-  /** The largest share of the other side's time that meets the target; none for a row that only informs. */
-  readonly shareMax?: number;
+  /** The largest share of the other side's time that meets the target. */
+  readonly shareMax: number;
 }
 
 /** Prints the medians, and sets the exit code if the row misses its target. */
@@ -132,8 +132,8 @@ export async function compare({ other, ours, shareMax, theirs, title }: Row, rou
   }));
   const results = await inTurns(rounds, sides, async () => {});
   const [own, others] = [medianOf(results.ours, 'seconds')!, medianOf(results.theirs, 'seconds')!];
-  const isMet = own / others <= (shareMax ?? Number.POSITIVE_INFINITY);
-  const target = shareMax === undefined ? '' : `; at most ${shareMax}: ${isMet ? 'met' : 'MISSED'}`;
+  const isMet = own / others <= shareMax;
+  const target = `; at most ${shareMax}: ${isMet ? 'met' : 'MISSED'}`;
   console.log(
     `${title}: ${own.toFixed(2)} s, ${other} ${others.toFixed(2)} s; ${(own / others).toFixed(2)} of its time${target}`,
   );
