@@ -23,8 +23,18 @@ import { isBlank } from './json-split';
 import { SMALL_BYTES, UNCHARGED_BYTES } from './large-json';
 
 /** A record with another field names a schema, or is invalid. */
-const NAMES = ['value', 'key', 'data', 'type', 'partition', 'partition_id', 'timestamp', 'headers', 'id'];
-const TYPES = ['JSON', 'STRING', 'BINARY', 'json', 'string', 'binary'];
+const NAMES: readonly string[] = [
+  'value',
+  'key',
+  'data',
+  'type',
+  'partition',
+  'partition_id',
+  'timestamp',
+  'headers',
+  'id',
+];
+const TYPES: readonly string[] = ['JSON', 'STRING', 'BINARY', 'json', 'string', 'binary'];
 /** `printJson` keeps these escapes as they are. */
 const KEPT_ESCAPES = Buffer.from('"\\bfnrt');
 const [DEPTH_MAX, NUMBER_LENGTH_MAX] = [32, 100];

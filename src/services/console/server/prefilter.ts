@@ -16,8 +16,8 @@ const TEXTS_MAX = 3;
 /** JSON may escape any character, but `literalPattern` does not expect that of letters, digits and ` .:,@-_`. */
 const NEEDLESS_ESCAPE = /\\u00(?:2[0c-e]|3[\da]|4[\da-f]|5[\daf]|6[1-9a-f]|7[\da])/i;
 /** A regular expression that ignores case takes the Kelvin sign for a k, and the long s for an s. */
-const ODD_CASES = ['\u212a', '\u017f', '\\u212a', '\\u212A', '\\u017f', '\\u017F'].map((form) =>
-  Buffer.from(form),
+const ODD_CASES: readonly Buffer[] = ['\u212a', '\u017f', '\\u212a', '\\u212A', '\\u017f', '\\u017F'].map(
+  (form) => Buffer.from(form),
 );
 
 function isAt(form: Buffer, bytes: Buffer, start: number): boolean {

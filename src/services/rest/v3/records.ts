@@ -58,7 +58,9 @@ interface EncodedSide {
   readonly framing: Framing | null;
 }
 
-const TYPE_NAMES = new Map(FORMATS.map((format) => [format, format.toUpperCase()]));
+const TYPE_NAMES: ReadonlyMap<Format, string> = new Map(
+  FORMATS.map((format) => [format, format.toUpperCase()]),
+);
 
 /** A member of a result, with a comma before it. */
 function infoOf(side: Side, encoded: EncodedSide | null, stored: Buffer | null): string {

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { Broker } from '../../../../src/embedded';
+import { Broker } from '../../src/embedded';
 
 test('a signal ends produce after it has told the outcome of each line', async () => {
   const broker = await Broker.start();
