@@ -7,6 +7,7 @@ const link = 'src/cluster/dialled-link.ts';
 const writer = 'src/cluster/frame-writer.ts';
 const codec = 'src/cluster/message-codec.ts';
 const linkTest = 'tests/src/cluster/link-leases.test.ts';
+const tailTest = 'tests/src/partition/raft/tail-leases.test.ts';
 const released = 'Math.min(this.#durableIndex, this.#appliedIndex)';
 
 const mutants: readonly Omit<Mutant, 'rule'>[] = [
@@ -49,6 +50,20 @@ const mutants: readonly Omit<Mutant, 'rule'>[] = [
     find: 'log.keepsTail ? log.tailFirstIndex :',
     replace: 'log.keepsTail ? log.tailFirstIndex + 1 :',
     simulation,
+  },
+  {
+    name: 'a replica that leaves its group keeps the batches of its tail',
+    file: member,
+    find: 'this.#tailLeases?.abandon();',
+    replace: '',
+    simulation: tailTest,
+  },
+  {
+    name: 'a leader keeps its batches for a follower that is gone',
+    file: 'raft/node.ts',
+    find: 'isConnected && matchIndex < index',
+    replace: 'matchIndex < index',
+    simulation: tailTest,
   },
   {
     name: 'a link does not own the batches that it writes at once',
@@ -116,7 +131,7 @@ const mutants: readonly Omit<Mutant, 'rule'>[] = [
   },
 ];
 
-/** Each owner of a replicated batch gives its memory up too early. */
+/** Each owner of a replicated batch gives its memory up too early, or never. */
 export const BUFFER_MUTANTS: readonly Mutant[] = mutants.map((one) => ({
   ...one,
   rule: 'buffers have one owner',
