@@ -12,7 +12,7 @@
  *                        the first ten seconds. --only then takes the parts of LIKE_PARTS in scenarios.ts
  *   --headline           the rows of the manual, both brokers with and without fsync, and the floor. The brokers stay
  *                        up from one scenario to the next
- *   --replicated         like --headline, but only the rows of three brokers; takes about six minutes
+ *   --replicated         like --headline, but only the rows of three brokers; they share one warm-up of Kafka
  *   --resume             keeps the results of the last run, and measures only the scenarios that it lacks
  *   --node 24            runs this broker, other commits and the floor on that version of Node, installed with npm
  *   --only WORD[,WORD]   scenarios whose name contains one of them; --list names all
@@ -21,9 +21,9 @@
  *   --seconds 2          of load in a turn; 1 with --like
  *   --warm-up 30         seconds of load for a new Kafka broker; the other unmeasured turns change in proportion
  *   --built              does not build the broker first
- *   --write              after a whole --headline run, replaces docs/reference/performance.json, and from it the table
- *                        and the chart of docs/reference/performance.md and the figures of README.md. After --replicated,
- *                        it replaces only those rows
+ *   --write              after --headline or --replicated, updates docs/reference/performance.json, and from it the table
+ *                        and the chart of docs/reference/performance.md and the figures of README.md. A run of only some
+ *                        scenarios replaces only those
  *   --render             measures nothing and only updates tables and chart
  *
  * The results also go to node_modules/.cache/pyralog/bench.json. The load generator needs Go;
@@ -52,6 +52,7 @@ import {
   writeBetween,
 } from './brokers';
 import { renderChart } from './chart';
+import { startDelayableKafka, startOursDelayed, withDelayedKafka } from './delayed-links';
 import { loopDisk } from './disk-loop';
 import { paceDisk } from './disk-pace';
 import { buildGenerator, generate, turn } from './generator';
@@ -77,7 +78,7 @@ import {
   renderTables,
   SYNCED,
   thisMachine,
-  withClusterRun,
+  withLaterRun,
 } from './results';
 import {
   CACHING_SETTINGS,
@@ -100,13 +101,17 @@ const PUBLISHED = 'docs/reference/performance.json';
 const LAST_RUN = join(cache, 'bench.json');
 /** A JVM needs half a minute of load to reach its full speed. So does V8 on the many code paths of the setup `traffic`. */
 const WARM_UP_S = 30;
-/** Three brokers share the cores with their compilers, so both sides need longer. */
-const CLUSTER_WARM_UP_S = 60;
+/** Three brokers share the cores with their compilers. After 45 s, Kafka's had only 0.6 of their final rate. */
+const CLUSTER_WARM_UP_S = { kafka: 180, ours: 40, delayed: 15 };
+/** Each turn deletes its topic, which must fit on the disk. */
+const WARM_UP_TURN_S_MAX = 20;
+/** Of a scenario with its own `trial`. V8 has compiled the code of a light load after 8 s at ten times its rate. */
+const OWN_TRIAL_S = 10;
 /** Length of the unmeasured turn, in which both engines compile their code. A new broker of ours needs that long. */
 const TRIAL_S = 10;
-/** A rival that runs through all scenarios has compiled most of its code before. So has every cluster. */
+/** A rival that runs through all scenarios has compiled most of its code before. */
 const BASELINE_TRIAL_S = 5;
-/** The same for a broker of ours, and for the floor, which has little code. */
+/** The same for a broker of ours, for every cluster, and for the floor, which has little code. */
 const SHORT_TRIAL_S = 3;
 const COORDINATOR_MS = 3_000;
 
@@ -174,10 +179,14 @@ function patientTurn(scenario: Scenario, brokers: Brokers, seconds: number): Pro
 }
 
 /** Gives a new cluster the loads that it will be measured with, in equal parts. */
-async function warmCluster(brokers: Brokers, loads: readonly Scenario[], options: Options): Promise<void> {
-  for (const scenario of loads) {
-    await patientTurn(scenario, brokers, (CLUSTER_WARM_UP_S * options.warmUpFactor) / loads.length);
-    await removeTopic(scenario, brokers);
+async function warmCluster(brokers: Brokers, loads: readonly Scenario[], seconds: number): Promise<void> {
+  const turnCount = Math.ceil(seconds / loads.length / WARM_UP_TURN_S_MAX);
+  for (let left = turnCount; left > 0; left--) {
+    for (const scenario of loads) {
+      // One load that fails must not cost the other scenarios their warm cluster.
+      await patientTurn(scenario, brokers, seconds / loads.length / turnCount).catch(console.error);
+      await removeTopics(scenario, brokers).catch(console.error);
+    }
   }
 }
 
@@ -208,9 +217,10 @@ async function startBaseline(
     for (const scenario of loads) await turn(scenario, kafka, warmUpS / loads.length);
     return kafka;
   }
-  const kafka = await startKafka(`kafka-${setup}`, brokersOf(setup), conf);
+  if (setup === 'three') return startDelayableKafka('kafka-three', conf);
+  const kafka = await startKafka(`kafka-${setup}`, 1, conf);
   const load = ['raw-produce', '--partitions', '6', '--conns', '3', '--duration', `${warmUpS}s`];
-  if (setup !== 'three') await generate(load, kafka);
+  await generate(load, kafka);
   return kafka;
 }
 
@@ -250,7 +260,7 @@ async function measure(
   kept: Map<string, Brokers>,
   options: Options,
 ): Promise<Measured> {
-  const { setup, load, disk, isOfClient, isOnce } = scenario;
+  const { setup, load, disk, isOfClient, isOnce, linkDelayMs } = scenario;
   // The headline run compares write caching only on the loads that do nothing but produce.
   const hasCaching = options.hasCaching && (!options.hasSynced || scenario.section === 'Produce');
   const seconds = scenario.seconds ?? options.seconds;
@@ -261,12 +271,14 @@ async function measure(
   /** Their topics must be removed. */
   const lasting = baseline === null ? [] : [baseline];
   const trialSecondsOf = (name: string, brokers: Brokers): number => {
-    if (brokers === baseline || setup === 'three') return BASELINE_TRIAL_S;
-    if (warm.has(brokers) || name === FLOOR) return SHORT_TRIAL_S;
+    if (scenario.trial !== undefined) return OWN_TRIAL_S;
+    if (brokers === baseline && setup !== 'three') return BASELINE_TRIAL_S;
+    if (warm.has(brokers) || name === FLOOR || setup === 'three') return SHORT_TRIAL_S;
     return setup === 'traffic' ? WARM_UP_S : TRIAL_S;
   };
   const sideOf = (name: string, brokers: Brokers): Side => {
-    const trial = () => patientTurn(scenario, brokers, trialSecondsOf(name, brokers) * options.warmUpFactor);
+    const tried = { ...scenario, load: scenario.trial ?? load };
+    const trial = () => patientTurn(tried, brokers, trialSecondsOf(name, brokers) * options.warmUpFactor);
     const measured = () => withMachineTime(() => turn(scenario, brokers, seconds));
     return { name, measure: (isTrial) => (isTrial ? trial() : measured()) };
   };
@@ -278,6 +290,13 @@ async function measure(
         do {
           const data = `${name.replace(/\W/g, '-')}-${copies.length}`;
           const settings = [...SHARED_SETTINGS, ...overrides];
+          if (linkDelayMs !== undefined) {
+            const delayed = await startOursDelayed(`${data}-delayed`, linkDelayMs, settings, program);
+            started.push(delayed);
+            await warmCluster(delayed, [scenario], CLUSTER_WARM_UP_S.delayed * options.warmUpFactor);
+            copies.push(sideOf(name, delayed));
+            continue;
+          }
           const brokers =
             kept.get(data) ??
             (await (setup === 'traffic'
@@ -285,8 +304,9 @@ async function measure(
               : startOurs(data, brokersOf(setup), settings, program)));
           if (options.keepsBrokers) kept.set(data, brokers);
           (options.keepsBrokers ? lasting : started).push(brokers);
+          const warmUpS = CLUSTER_WARM_UP_S.ours * options.warmUpFactor;
           if (setup === 'three' && !warm.has(brokers))
-            await warmCluster(brokers, options.keepsBrokers ? ofSetup : [scenario], options);
+            await warmCluster(brokers, options.keepsBrokers ? ofSetup : [scenario], warmUpS);
           copies.push(sideOf(name, brokers));
         } while (copies.length < options.copies);
         sides.push(inRotation(copies));
@@ -302,7 +322,8 @@ async function measure(
         started.push(await (setup === 'traffic' ? startFloorForTraffic() : startFloor()));
         sides.push(sideOf(FLOOR, started.at(-1)!));
       }
-      if (baseline !== null && (!scenario.hasTls || baseline.tlsAddress !== undefined))
+      const suitsBaseline = linkDelayMs === undefined || options.against === 'kafka';
+      if (baseline !== null && suitsBaseline && (!scenario.hasTls || baseline.tlsAddress !== undefined))
         sides.push(sideOf(options.baseline!, baseline));
       if (baseline !== null && options.hasSynced && dependsOnFsync(scenario)) {
         const { measure: unsynced } = sideOf(SYNCED, baseline);
@@ -312,10 +333,13 @@ async function measure(
       if (disk !== undefined) sides.push({ name: DISK, measure: () => measureDisk(disk, seconds) });
     }
     const rest = setup === 'three' ? restMachine : restDisk;
-    return recordOf(scenario, await inTurns(rounds, sides, rest), rounds, seconds);
+    const run = () => inTurns(rounds, sides, rest);
+    const delaysKafka = linkDelayMs !== undefined && options.against === 'kafka';
+    const figures = await (delaysKafka ? withDelayedKafka(baseline!, linkDelayMs, run) : run());
+    return recordOf(scenario, figures, rounds, seconds);
   } finally {
     await Promise.all(started.map((brokers) => brokers.stop()));
-    for (const brokers of lasting) await removeTopic(scenario, brokers).catch(console.error);
+    for (const brokers of lasting) await removeTopics(scenario, brokers).catch(console.error);
   }
 }
 
@@ -333,10 +357,11 @@ function checkedOut(): Pick<Results, 'commit'> {
 }
 
 /** Topics with a fixed name are kept between turns and removed here. */
-async function removeTopic({ load }: Scenario, { addresses }: Brokers): Promise<void> {
-  if (typeof load !== 'object' || !load.includes('--topic')) return;
+async function removeTopics({ load, topics = [] }: Scenario, { addresses }: Brokers): Promise<void> {
+  const named = typeof load === 'object' ? load.filter((_, at) => load[at - 1] === '--topic') : topics;
+  if (named.length === 0) return;
   const cluster = clusterAt(addresses);
-  await deleteTopics(cluster, [load[load.indexOf('--topic') + 1]!]).finally(() => cluster.close());
+  await deleteTopics(cluster, named).finally(() => cluster.close());
 }
 
 /** Stores each row when it is measured, so that an interrupted run keeps its results. */
@@ -410,7 +435,8 @@ async function measureAll(chosen: readonly Scenario[], options: Options, book: B
     let baseline: Brokers | null = null;
     try {
       baseline = await startBaseline(setup, options);
-      if (setup === 'three' && baseline !== null) await warmCluster(baseline, ofSetup, options);
+      if (setup === 'three' && baseline !== null)
+        await warmCluster(baseline, ofSetup, CLUSTER_WARM_UP_S.kafka * options.warmUpFactor);
     } catch (error) {
       await baseline?.stop();
       failed(`the baseline of ${ofSetup.length} scenarios`, error);
@@ -504,10 +530,8 @@ async function main(): Promise<number> {
   const isLike = has('--like');
   if (isLike && against !== 'kafka') throw new UsageError('--like needs --against kafka');
   if (isLike && isHeadline) throw new UsageError('--like and --headline are separate runs');
-  if (has('--write') && (!isHeadline || against !== 'kafka' || has('--only')))
-    throw new UsageError(
-      '--write publishes a whole run against Kafka: it needs --headline or --replicated, without --only',
-    );
+  if (has('--write') && (!isHeadline || against !== 'kafka'))
+    throw new UsageError('--write publishes a run against Kafka: it needs --headline or --replicated');
   const isCommit = against !== null && !['kafka', 'processes'].includes(against) && !against.includes(':');
   if (has('--also') && (against !== 'kafka' || isLike))
     throw new UsageError('--also needs Kafka as the baseline, and no --like');
@@ -525,7 +549,7 @@ async function main(): Promise<number> {
     warmUpFactor: Number(after('--warm-up', String(WARM_UP_S))) / WARM_UP_S,
     keepsBrokers: isHeadline,
   };
-  const published = isReplicated && has('--write') ? readResults(PUBLISHED) : null;
+  const published = (isReplicated || has('--only')) && has('--write') ? readResults(PUBLISHED) : null;
   if (published !== null && published.baseline !== options.baseline)
     throw new UsageError(
       `The other rows compare with ${published.baseline}, not ${options.baseline}: use --headline`,
@@ -540,10 +564,12 @@ async function main(): Promise<number> {
   const machine = thisMachine(has('--node') ? await selectBrokerNode(after('--node', '')) : process.version);
   const book = new Book(machine, options.baseline);
   if (has('--resume')) book.resume();
+  const names = chosen.map(({ name }) => name);
   chosen = chosen.filter(({ name }) => !(name in book.results.measured));
   let failures = 0;
-  // Kafka is warmed up by the generator, whatever the scenario.
-  if (against === 'kafka' || chosen.some(({ load }) => typeof load !== 'function')) await buildGenerator();
+  // Kafka is warmed up by the generator, whatever the scenario. The functions with topics run it too.
+  if (against === 'kafka' || chosen.some(({ load, topics }) => typeof load !== 'function' || topics))
+    await buildGenerator();
   if (!has('--built')) await runOk('npm', ['run', '--silent', 'build'], { timeoutMs: 300_000 });
   // With --like, the warm-up turns fill it.
   if (!isLike) await warmPageCache(Math.min(4096, 1024 * options.seconds));
@@ -553,8 +579,8 @@ async function main(): Promise<number> {
   if (has('--also')) console.log(`\n${renderAgainst(book.results, other)}`);
   if (failures > 0) return 1;
   if (!has('--write')) return 0;
-  const results = publishedPartOf(book.results, headlines);
-  publish(published === null ? results : withClusterRun(published, results));
+  const results = publishedPartOf(book.results, names);
+  publish(published === null ? results : withLaterRun(published, results));
   return 0;
 }
 

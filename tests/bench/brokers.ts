@@ -77,6 +77,8 @@ export class Nodes {
   readonly ids: readonly number[];
   /** Set it before the first start. */
   machines = LOOPBACK;
+  /** Where the nodes dial each other, if not at their own hosts. Set it before the first start. */
+  peerHost: string | null = null;
   readonly #data: string;
   readonly #ports: readonly number[];
   readonly #overrides: readonly string[];
@@ -120,6 +122,15 @@ export class Nodes {
     return `${this.machines.hostOf(id)}:${this.#ports[id - 1]}`;
   }
 
+  /** Where the nodes listen for each other. */
+  get linkAddresses(): string {
+    return this.ids.map((id) => `${this.machines.hostOf(id)}:${this.#linkPort(id)}`).join();
+  }
+
+  #linkPort(id: number): number {
+    return this.#ports[this.ids.length + id - 1]!;
+  }
+
   folder(id: number): string {
     return join(folder, this.#data, String(id - 1));
   }
@@ -135,10 +146,18 @@ export class Nodes {
   #clusterSettings(id: number): readonly string[] {
     const { ids, machines } = this;
     if (ids.length === 1) return [];
+    const hostOf = (voter: number): string => (voter === id ? null : this.peerHost) ?? machines.hostOf(voter);
     const voters = ids
       .slice(0, this.#voterCount)
-      .map((voter) => `${voter}@${machines.hostOf(voter)}:${this.#ports[ids.length + voter - 1]}`);
-    return [`node.id=${id}`, `controller.quorum.voters=${voters.join()}`];
+      .map((voter) => `${voter}@${hostOf(voter)}:${this.#linkPort(voter)}`);
+    const settings = [`node.id=${id}`, `controller.quorum.voters=${voters.join()}`];
+    if (this.peerHost === null) return settings;
+    // A listener on all interfaces would also take the port at `peerHost`.
+    return [
+      ...settings,
+      `listeners=PLAINTEXT://${this.address(id)},CONTROLLER://${hostOf(id)}:${this.#linkPort(id)}`,
+      'controller.listener.names=CONTROLLER',
+    ];
   }
 
   /** Resolves when they serve clients. */

@@ -2,10 +2,13 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { MetadataRequest, MetadataResponse } from '../../protocol';
+import { alterConfigs, describeConfigs, ResourceType } from '../../src/client/admin/configs';
 import { ClientConnection } from '../../src/client/connection';
 import { fetchKafka, formatKafka, kafkaNode, killOnFailure, PeerNode, randomId } from '../differential/peer';
 import { freePort, freePorts } from '../support/ports';
+import { waitUntil } from '../support/wait';
 import { type Brokers, folder, LOOPBACK, type Machines } from './brokers';
+import { clusterAt } from './group-load';
 
 /** The heap of `kafka-server-start.sh` and the performance flags of `kafka-run-class.sh`. */
 export const JVM_FLAGS = [
@@ -56,12 +59,17 @@ async function isReady(host: string, port: number, brokerCount: number): Promise
   }
 }
 
+interface KafkaMachines extends Machines {
+  readonly advertisedHost?: string;
+  readonly jvmFlags?: readonly string[];
+}
+
 /** Nodes that are both broker and controller, and brokers that are added later. Numbered from 1. */
 export class KafkaCluster implements Brokers {
   /** Of the voters. */
   readonly addresses: string;
   readonly #data: string;
-  readonly #machines: Machines;
+  readonly #machines: KafkaMachines;
   readonly #clusterId = randomId();
   readonly #settings: readonly string[];
   readonly #nodes: PeerNode[] = [];
@@ -77,7 +85,7 @@ export class KafkaCluster implements Brokers {
     count: number,
     overrides: readonly string[] = [],
     ports?: readonly number[],
-    machines = LOOPBACK,
+    machines: KafkaMachines = LOOPBACK,
   ): Promise<KafkaCluster> {
     await fetchKafka();
     const all = ports ?? (await freePorts(2 * count));
@@ -104,7 +112,7 @@ export class KafkaCluster implements Brokers {
     data: string,
     clientPorts: readonly number[],
     settings: readonly string[],
-    machines: Machines,
+    machines: KafkaMachines,
   ) {
     this.addresses = clientPorts.map((port, at) => `${machines.hostOf(at + 1)}:${port}`).join();
     this.#data = data;
@@ -183,12 +191,17 @@ export class KafkaCluster implements Brokers {
       controller === undefined
         ? ['process.roles=broker', `listeners=${listener}`]
         : ['process.roles=broker,controller', `listeners=${listener},CONTROLLER://${controller}`];
-    const own = [`node.id=${id}`, `advertised.listeners=${listener}`, `log.dirs=${data}`];
+    const { advertisedHost = this.#machines.hostOf(id), jvmFlags = [] } = this.#machines;
+    const own = [
+      `node.id=${id}`,
+      `advertised.listeners=PLAINTEXT://${advertisedHost}:${port}`,
+      `log.dirs=${data}`,
+    ];
     const file = join(home, 'server.properties');
     mkdirSync(home, { recursive: true });
     // The last line with a key wins.
     writeFileSync(file, [...roles, ...own, ...this.#settings, ''].join('\n'));
-    const { command, name } = kafkaNode(JVM_FLAGS, file, port);
+    const { command, name } = kafkaNode([...JVM_FLAGS, ...jvmFlags], file, port);
     const node = new PeerNode(name, [...this.#machines.enter(id), ...command], file, port);
     this.#nodes.push(node);
     return node;
@@ -200,4 +213,28 @@ export async function startKafka(...args: Parameters<typeof KafkaCluster.create>
   const cluster = await KafkaCluster.create(...args);
   await cluster.start();
   return cluster;
+}
+
+/** Changes a dynamic setting of all brokers, and waits until each has it. null restores the default. */
+export async function setKafkaDefault(
+  { addresses }: Brokers,
+  key: string,
+  value: string | null,
+): Promise<void> {
+  const cluster = clusterAt(addresses);
+  const change = { operation: value === null ? 'delete' : 'set', key, value } as const;
+  const valueAt = async (id: number): Promise<string | null> => {
+    const [configs] = await describeConfigs(cluster, [{ type: ResourceType.broker, name: String(id) }]);
+    return configs!.find(({ name }) => name === key)!.value;
+  };
+  try {
+    const before = await valueAt(1);
+    await alterConfigs(cluster, { type: ResourceType.broker, name: '' }, [change]);
+    for (let id = 1; id <= addresses.split(',').length; id++)
+      await waitUntil(`Kafka ${id} to apply ${key}`, async () =>
+        value === null ? (await valueAt(id)) !== before : (await valueAt(id)) === value,
+      );
+  } finally {
+    await cluster.close();
+  }
 }

@@ -6,6 +6,7 @@ import { type Brokers, folder, PROGRAM, startCommand, startOurs } from './broker
 import { installedSize } from './footprint';
 import { generate } from './generator';
 import { KafkaCluster, startKafka } from './kafka';
+import { withMachineTime } from './machine-time';
 import type { Lifecycle } from './scenarios';
 import type { Figures } from './turns';
 
@@ -39,6 +40,22 @@ async function atRest(brokers: Brokers, seconds: number): Promise<Figures> {
   return generate(['idle', '--duration', `${5 * seconds}s`], brokers).finally(() => brokers.stop());
 }
 
+/** The light load begins while the compilers are still busy with the heavy one. */
+async function underFirstLoads(brokers: Brokers): Promise<Figures> {
+  try {
+    const { requests_s } = await generate(
+      'small --partitions 16 --conns 16 --duration 3s'.split(' '),
+      brokers,
+    );
+    const light = await withMachineTime(() =>
+      generate('latency --rate 1000 --duration 3s'.split(' '), brokers),
+    );
+    return { ...light, requests_s: requests_s! };
+  } finally {
+    await brokers.stop();
+  }
+}
+
 type Measures = Readonly<Record<Lifecycle, (seconds: number) => Promise<Figures>>>;
 
 /** @param program  A build of this broker. */
@@ -59,6 +76,7 @@ export const ofBuild = (program: string): Omit<Measures, 'install'> => ({
     return { ready_ms };
   },
   idle: async (seconds) => atRest(await startOurs('idle', 1, [], program), seconds),
+  'first-loads': async () => underFirstLoads(await startOurs('new', 1, [], program)),
 });
 
 export const ofOurs: Measures = { ...ofBuild(PROGRAM), install: installedSize };
@@ -79,4 +97,5 @@ export const ofKafka: Partial<Measures> = {
     return { ready_ms };
   },
   idle: async (seconds) => atRest(await startKafka('kafka-idle', 1), seconds),
+  'first-loads': async () => underFirstLoads(await startKafka('kafka-new', 1)),
 };

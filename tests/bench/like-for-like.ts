@@ -2,12 +2,9 @@
  * Compares Pyralog and Kafka at equal durability: both with fsync, both without, and both with their defaults. Each
  * part has its own brokers, and takes about two minutes with the default rounds.
  */
-import { alterConfigs, describeConfigs, ResourceType } from '../../src/client/admin/configs';
-import { waitUntil } from '../support/wait';
 import { type Brokers, restDisk, startFloor, startOurs } from './brokers';
 import { turn } from './generator';
-import { clusterAt } from './group-load';
-import { startKafka } from './kafka';
+import { setKafkaDefault, startKafka } from './kafka';
 import { withMachineTime } from './machine-time';
 import { CACHING, FLOOR, OURS, SYNCED } from './results';
 import { CACHING_SETTINGS, KAFKA_SETTINGS, type Scenario, SHARED_SETTINGS, suitsFloor } from './scenarios';
@@ -28,24 +25,9 @@ const WARM_UP_S = { broker: 27, floor: 1.5 };
 const FLUSH_KEY = 'log.flush.interval.messages';
 
 /** Runs `load` while Kafka fsyncs every record. A second JVM would need a second warm-up. */
-export async function withFsync({ addresses }: Brokers, load: () => Promise<Figures>): Promise<Figures> {
-  const cluster = clusterAt(addresses);
-  const set = async (value: string | null): Promise<void> => {
-    const change = { operation: value === null ? 'delete' : 'set', key: FLUSH_KEY, value } as const;
-    await alterConfigs(cluster, { type: ResourceType.broker, name: '' }, [change]);
-    await waitUntil(`Kafka to apply ${FLUSH_KEY}`, async () => {
-      const [configs] = await describeConfigs(cluster, [{ type: ResourceType.broker, name: '1' }]);
-      return (configs!.find(({ name }) => name === FLUSH_KEY)!.value === '1') === (value === '1');
-    });
-  };
-  try {
-    await set('1');
-    const figures = await load();
-    await set(null);
-    return figures;
-  } finally {
-    await cluster.close();
-  }
+export async function withFsync(kafka: Brokers, load: () => Promise<Figures>): Promise<Figures> {
+  await setKafkaDefault(kafka, FLUSH_KEY, '1');
+  return load().finally(() => setKafkaDefault(kafka, FLUSH_KEY, null));
 }
 
 const startKafkaWith = (settings: readonly string[]): Promise<Brokers> =>

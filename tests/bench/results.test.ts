@@ -14,7 +14,7 @@ import {
   renderPublished,
   renderTables,
   SYNCED,
-  withClusterRun,
+  withLaterRun,
 } from './results';
 import { HEADLINE_SCENARIOS, LIKE_PARTS, scenarios } from './scenarios';
 
@@ -105,10 +105,10 @@ test('the parts of the like-for-like comparison name existing scenarios', () => 
   expect(scenarios.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.values(LIKE_PARTS).flat()));
 });
 
-test('a headline run has 28 rows, in the order of the scenarios', () => {
+test('a headline run has 42 rows, in the order of the scenarios', () => {
   const chosen = scenarios.filter(({ name }) => HEADLINE_SCENARIOS.includes(name));
   expect(chosen.map(({ name }) => name)).toEqual(HEADLINE_SCENARIOS);
-  expect(chosen.flatMap(({ rows }) => rows)).toHaveLength(28);
+  expect(chosen.flatMap(({ rows }) => rows)).toHaveLength(42);
 });
 
 describe('the README', () => {
@@ -177,23 +177,28 @@ test('the notes name the date, the commit and the machine', () => {
   );
 });
 
-test('a later run replaces all rows of three brokers, and the notes name it and its idle shares', () => {
+test('later runs replace their scenarios, and the notes name those that still have any, and their idle shares', () => {
   const steady = (ours: number, theirs: number) => ({
     ...common,
     sides: { [OURS]: [{ idle_percent: ours }], Kafka: [{ idle_percent: theirs }] },
   });
-  const earlier = { ...results, measured: { ...results.measured, 'steady-2000x12': steady(1, 2) } };
+  const earlier = withLaterRun(results, { ...results, measured: { 'steady-200x12': steady(1, 2) } });
   const later = {
     ...results,
     date: '2026-02-01',
     commit: 'def5678',
     measured: { 'steady-200x12': steady(61.2, 40) },
   };
-  const merged = withClusterRun(earlier, later);
-  expect(Object.keys(merged.measured)).toEqual([...Object.keys(results.measured), 'steady-200x12']);
+  const merged = withLaterRun(earlier, later);
+  expect(Object.keys(merged.measured)).toEqual([
+    'produce-4x256k',
+    'produce-4x16k',
+    'latency-1000',
+    'steady-200x12',
+  ]);
   expect(renderNotes(merged).split('\n\n')).toEqual([
     'Measured on 2026-01-31 at commit abc1234, on a machine, in up to 2 rounds. ' +
-      'The rows with 3 replicas were measured on 2026-02-01 at commit def5678, on a machine.',
+      'A run on 2026-02-01 at commit def5678, on a machine, has the scenarios `steady-200x12`.',
     "This share of the machine's CPU time was idle:",
     '- 3 replicas: 200 records/s of 500 bytes, 12 partitions: acknowledgement p99: 61% for "Pyralog", 40% for "Kafka"',
   ]);

@@ -25,22 +25,26 @@ interface Run {
 }
 
 export interface Results extends Run {
-  /** The run that the rows of three brokers come from, if it is a later one. */
-  readonly clusterRun?: Run;
+  /** The runs that have replaced some scenarios since, with the names of these. */
+  readonly laterRuns?: readonly (Run & { readonly names: readonly string[] })[];
   /** Name of the side that this broker is compared with. */
   readonly baseline: string | null;
   /** By name of the scenario. */
   readonly measured: Readonly<Record<string, Measured>>;
 }
 
-export const isOfCluster = (name: string): boolean =>
-  scenarios.some((scenario) => scenario.name === name && scenario.setup === 'three');
-
-/** Replaces all rows of three brokers by those of `later`. */
-export function withClusterRun(results: Results, later: Results): Results {
-  const { baseline: _, measured, ...clusterRun } = later;
-  const kept = Object.entries(results.measured).filter(([name]) => !isOfCluster(name));
-  return { ...results, clusterRun, measured: { ...Object.fromEntries(kept), ...measured } };
+/** Adds the scenarios of `later`, or replaces them. */
+export function withLaterRun(results: Results, later: Results): Results {
+  const { baseline: _, measured, ...run } = later;
+  const all = { ...results.measured, ...measured };
+  const earlierRuns = (results.laterRuns ?? [])
+    .map((earlier) => ({ ...earlier, names: earlier.names.filter((name) => !(name in measured)) }))
+    .filter(({ names }) => names.length > 0);
+  return {
+    ...results,
+    laterRuns: [...earlierRuns, { ...run, names: Object.keys(measured) }],
+    measured: Object.fromEntries(scenarios.flatMap(({ name }) => (name in all ? [[name, all[name]!]] : []))),
+  };
 }
 
 export function thisMachine(nodeVersion = process.version): string {
@@ -316,10 +320,10 @@ function costTable(all: readonly Comparison[], baseline: string | null): readonl
 export function renderNotes(results: Results): string {
   const all = scenarios.flatMap(({ name }) => results.measured[name] ?? []);
   const rounds = Math.max(...all.map((one) => one.rounds));
-  const { clusterRun } = results;
-  const later =
-    clusterRun === undefined ? '' : ` The rows with 3 replicas were measured ${origin(clusterRun)}.`;
-  const notes = `Measured ${origin(results)}, in up to ${rounds} rounds.${later}`;
+  const later = (results.laterRuns ?? []).map(
+    (run) => ` A run ${origin(run)}, has the scenarios ${run.names.map((name) => `\`${name}\``).join(', ')}.`,
+  );
+  const notes = `Measured ${origin(results)}, in up to ${rounds} rounds.${later.join('')}`;
   return [notes, ...idleNotes(results), ...overloadNotes(results), ...stolenNotes(results)].join('\n\n');
 }
 

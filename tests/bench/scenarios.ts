@@ -2,6 +2,7 @@
  * The scenarios of `npm run bench` as data: a load, and the figures that tables show. Rows are compared with
  * Kafka's; the target is the desired ratio.
  */
+import { CATCH_UP_TOPICS, catchUpLoad } from './catch-up-load';
 import { commitsLoad, kafkajsLoad, topicsLoad } from './client-loads';
 import { heartbeatsLoad, rebalanceLoad } from './consumer-group-load';
 import { groupLoad } from './group-load';
@@ -27,8 +28,8 @@ export interface Row {
  */
 export type Setup = 'traffic' | 'own' | 'one' | 'cold' | 'three';
 
-/** Measurements of installation, start and idle brokers (lifecycle.ts). */
-export type Lifecycle = 'start' | 'start-after-kill' | 'idle' | 'install';
+/** Measurements of installation, and of starting, new and idle brokers (lifecycle.ts). */
+export type Lifecycle = 'start' | 'start-after-kill' | 'idle' | 'install' | 'first-loads';
 
 /** Requests that follow each response at once. */
 export interface DiskLoop {
@@ -63,6 +64,12 @@ interface Definition {
     | Lifecycle;
   /** Measures the bare disk in the same turns, with such a loop or with this many records per second. */
   readonly disk?: DiskLoop | number;
+  /** The topics that a function keeps between its turns. */
+  readonly topics?: readonly string[];
+  /** The command of the unmeasured turn, where the load itself is too light to have its code compiled. */
+  readonly trial?: readonly string[];
+  /** The links between the brokers have this delay in each direction. */
+  readonly linkDelayMs?: number;
   /** The load uses the broker's TLS listener. */
   readonly hasTls?: true;
   /** The load offers each broker this many MB/s. */
@@ -105,11 +112,16 @@ export const LIKE_PARTS: Readonly<Record<string, readonly string[]>> = {
   cold: ['cold-small-16', 'cold-4x16k'],
 };
 
-/** The scenarios of `--replicated`. The steady rates leave two cores some idle time, so that their p99 can be repeated. */
+/** The scenarios of `--replicated`. The two lower steady rates leave two cores some idle time, so that their p99 can be repeated. */
 export const REPLICATED_SCENARIOS: readonly string[] = [
   'replicated-12x256k',
+  'replicated-12x16k',
+  'replicated-small-16',
+  'replicated-delayed',
+  'replicated-catch-up',
   'steady-200x12',
   'steady-500x200',
+  'steady-2000x12',
 ];
 
 /** The scenarios of `--headline`, in the order of the manual's table. They include loads on which Kafka is faster. */
@@ -129,7 +141,10 @@ export const HEADLINE_SCENARIOS: readonly string[] = [
   'latency-1000',
   'small-1',
   'small-16',
+  'new-broker',
   'fetch-256k',
+  'catch-up-cached',
+  'catch-up-cold',
   'commits-16',
   'transactions-4',
   'wide-100',
@@ -143,11 +158,18 @@ export const suitsFloor = ({ load, offeredMbS, setup }: Scenario): boolean =>
   typeof load === 'object' &&
   ['traffic', 'raw-produce', 'small'].includes(load[0]!);
 
-/** One broker acknowledges writes, so the result depends on whether it fsyncs them. */
-export const dependsOnFsync = ({ name, section, setup }: Scenario): boolean =>
-  ['one', 'traffic'].includes(setup) &&
-  !['Fetch', 'Idle partitions'].includes(section) &&
-  name !== 'cdc-compaction';
+/** The result depends on whether Kafka fsyncs its writes. Of three brokers, only the throughput of Produce is measured so. */
+export function dependsOnFsync({ linkDelayMs, load, name, section, setup }: Scenario): boolean {
+  if (setup === 'three')
+    return (
+      typeof load === 'object' && ['raw-produce', 'small'].includes(load[0]!) && linkDelayMs === undefined
+    );
+  return (
+    ['one', 'traffic'].includes(setup) &&
+    (!['Fetch', 'Idle partitions'].includes(section) || name.startsWith('catch-up')) &&
+    name !== 'cdc-compaction'
+  );
+}
 
 type RowOptions = Partial<Pick<Row, 'target' | 'isHeadline' | 'isCaching'>>;
 
@@ -473,6 +495,20 @@ const fetch = (name: string, sizes: string, passes: number, what: string): Defin
   rows: [more(what, 'mb_s', 'MB/s', { isHeadline: name === 'fetch-256k' })],
 });
 
+const catchUp = (name: string, setup: 'one' | 'three', files: 'cached' | 'cold'): Definition => {
+  const where = setup === 'one' ? '' : '3 replicas: ';
+  return {
+    name,
+    setup,
+    topics: CATCH_UP_TOPICS,
+    load: (address, seconds, pids) => catchUpLoad(address, seconds, pids, files === 'cold'),
+    rows: [
+      more(`${where}catching up on 200 ${files} partitions beside 64 producers`, 'mb_s', 'MB/s'),
+      more(`${where}64 producers beside a consumer of 200 ${files} partitions`, 'requests_s', 'requests/s'),
+    ],
+  };
+};
+
 const ofFetch: readonly Definition[] = [
   fetch('fetch-256k', '--fill 256M --batch-bytes 256K', 12, 'fetch, 256 KiB batches'),
   fetch('fetch-4k', '--fill 64M --batch-bytes 4K', 48, 'fetch, 4 KiB batches'),
@@ -482,6 +518,8 @@ const ofFetch: readonly Definition[] = [
     12,
     'fetch, 256 KiB batches, 8 consumers',
   ),
+  catchUp('catch-up-cached', 'one', 'cached'),
+  catchUp('catch-up-cold', 'one', 'cold'),
 ];
 
 function withMedians(definition: Definition): Definition {
@@ -510,7 +548,10 @@ const wideFetch = (partitions: number): Definition => ({
 });
 
 const ofSmallRequests: readonly Definition[] = [
-  withMedians(latency(1_000, 'latency-1000', 'acknowledgement p99 at 1,000 records/s', 'one')),
+  {
+    ...withMedians(latency(1_000, 'latency-1000', 'acknowledgement p99 at 1,000 records/s', 'one')),
+    trial: ['latency', '--rate', '10000'],
+  },
   latency(20_000, 'latency-20000', 'acknowledgement p99 at 20,000 records/s', 'one'),
   small(1, more('one record per request, 1 connection', 'requests_s', 'requests/s', { target: 0.5 })),
   small(
@@ -532,6 +573,15 @@ const cold = (name: string, command: string, row: Row): Definition => ({
 });
 
 const ofCold: readonly Definition[] = [
+  {
+    name: 'new-broker',
+    setup: 'own',
+    load: 'first-loads',
+    rows: [
+      more('new broker: one record per request, 16 connections, first 3 s', 'requests_s', 'requests/s'),
+      less('new broker: acknowledgement p99 at 1,000 records/s after that', 'p99_ms', 'ms'),
+    ],
+  },
   cold(
     'small-16',
     'small --conns 16',
@@ -594,6 +644,25 @@ function steady(recordsPerS: number, partitions: number): Definition {
   };
 }
 
+function withMedian(definition: Definition): Definition {
+  const what = definition.rows.at(-1)!.what.replace('acknowledgement p99', 'median acknowledgement');
+  return {
+    ...definition,
+    rows: definition.rows.toSpliced(-1, 0, less(what, 'p50_ms', 'ms', { target: 0.5 })),
+  };
+}
+
+const replicatedSmall = (name: string, links: string): Definition => ({
+  name,
+  setup: 'three',
+  load: 'small --replication 3 --partitions 16 --conns 16'.split(' '),
+  rows: [
+    more(`3 replicas: one record per request, 16 connections${links}`, 'requests_s', 'requests/s', {
+      target: 2,
+    }),
+  ],
+});
+
 const ofCluster: readonly Definition[] = [
   produce(
     'replicated-12x256k',
@@ -603,6 +672,15 @@ const ofCluster: readonly Definition[] = [
     }),
     { setup: 'three' },
   ),
+  produce(
+    'replicated-12x16k',
+    '--replication 3 --partitions 12 --batch-bytes 16K --conns 3',
+    more('3 replicas: produce, 12 partitions, 16 KiB batches', 'mb_s', 'MB/s', { target: 2 }),
+    { setup: 'three' },
+  ),
+  replicatedSmall('replicated-small-16', ''),
+  { ...replicatedSmall('replicated-delayed', ', links with 1 ms of delay'), linkDelayMs: 1 },
+  catchUp('replicated-catch-up', 'three', 'cached'),
   produce(
     'replicated-12x4k',
     '--replication 3 --partitions 12 --batch-bytes 4K --conns 12',
@@ -622,7 +700,7 @@ const ofCluster: readonly Definition[] = [
   transactions(1, 10, 'three'),
   steady(200, 12),
   steady(500, 200),
-  steady(2_000, 12),
+  withMedian(steady(2_000, 12)),
   steady(2_000, 200),
   steady(10_000, 200),
 ];

@@ -36,6 +36,7 @@ var commands = []command{
 	{"small", "closed loop of one-record requests over many connections", small},
 	{"failover", "write while a broker is killed, then verify every record", failover},
 	{"txn", "transactions with aborts, verified by a read_committed consumer", txn},
+	{"delay", "a proxy on loopback that delays the links between brokers", delay},
 	{"idle", "RSS and CPU of the broker at rest", idle},
 	{"ready", "time from starting a broker to its first reply and first ack", ready},
 }
