@@ -76,6 +76,8 @@ export interface ConnectionInfo {
   forgotten?: { readonly groupId: string; readonly atMs: number; readonly apiKey: number } | undefined;
   /** A test has advanced the clock past the session of a running member on this connection. */
   wasEvictedByTest?: boolean;
+  /** The error codes that a test has injected into the requests of this connection. */
+  injectedErrors?: WeakMap<RequestHeader, number>;
   /** Set while a fetch of this connection waits for records: makes it respond now. */
   endLongPoll?: (() => void) | undefined;
   /** The first partition that the last Fetch left out for lack of memory. The next one begins there. */

@@ -97,6 +97,10 @@ export const words: Readonly<Record<string, TestCommand>> = {
     },
   },
   time: { describe: 'Show the time of the broker', values: {} },
+  status: {
+    describe: 'Show the time, the nodes whose disks have failed, and whether a recording runs',
+    values: {},
+  },
   advance: {
     describe: 'Advance the clock, and run everything that becomes due',
     first: 'duration',
@@ -104,6 +108,7 @@ export const words: Readonly<Record<string, TestCommand>> = {
   },
   freeze: { describe: 'Stop the clock', values: {} },
   resume: { describe: 'Restart the clock', values: {} },
+  'reset-clock': { describe: 'Return to real time, and keep the data', values: {} },
   'apply-retention': {
     describe: 'Apply retention now',
     first: '[topic]',
@@ -137,7 +142,11 @@ export const words: Readonly<Record<string, TestCommand>> = {
     },
   },
   'stop-node': { describe: 'Shut one node down gracefully', first: 'node', values: { node } },
-  'start-node': { describe: 'Start a stopped node on its port and data', first: 'node', values: { node } },
+  'start-node': {
+    describe: 'Start a stopped node on its port and data, or restart one whose disk has failed',
+    first: 'node',
+    values: { node },
+  },
   snapshot: { describe: 'Save a snapshot of the data', first: 'name', values: { name: state } },
   snapshots: { describe: 'List the snapshots', values: {} },
   restore: { describe: 'Restore a snapshot', first: 'name', values: { name: state, dryRun } },

@@ -237,6 +237,10 @@ export class TestControls implements Controlled {
     this.#recorder.start();
   }
 
+  get isRecording(): boolean {
+    return this.#recorder.hasStarted;
+  }
+
   /** Ends the recording, and returns it. */
   recorded(): readonly Line[] {
     const lines = this.#recorder.take();
@@ -330,9 +334,26 @@ export class TestControls implements Controlled {
     await this.#nodes.stop(nodeId);
   }
 
-  /** See `stopNode` and `NodeControls.start`. */
+  /** The nodes on which an injected disk failure has occurred since their start. */
+  failedNodes(): readonly number[] {
+    return [...this.#disks].filter(([, disk]) => disk.hasFailed).map(([nodeId]) => nodeId);
+  }
+
+  /** See `stopNode` and `NodeControls.start`. A running node whose disk has failed is restarted. */
   async startNode(nodeId: number): Promise<void> {
     await this.#last;
+    const isUp = this.#brokers.brokers.some((broker) => broker.nodeId === nodeId && isRunning(broker));
+    if (isUp && this.failedNodes().includes(nodeId)) {
+      const fault = this.faults().find(
+        ({ isOver, rule }) => !isOver && rule.disk === 'failing' && (rule.node ?? nodeId) === nodeId,
+      );
+      if (fault !== undefined)
+        throw new TestControlError(
+          `node ${nodeId} cannot restart while its disk fails; remove fault ${fault.id} first`,
+        );
+      // Such a stop fails, and the start recovers the data.
+      await this.#stopNode(nodeId).catch(() => {});
+    }
     await this.#startNode(nodeId);
   }
 
@@ -397,6 +418,11 @@ export class TestControls implements Controlled {
 
   resume(): void {
     this.#clock.resume();
+  }
+
+  /** Unlike `reset`, this keeps the data. */
+  resetClock(): Promise<void> {
+    return this.#next(async () => this.#clock.returnToRealTime());
   }
 
   /**
@@ -561,9 +587,8 @@ export class TestControls implements Controlled {
 
   async #repairNodes(): Promise<void> {
     for (const disk of this.#disks.values()) disk.hurry();
-    const failedIds = [...this.#disks].filter(([, disk]) => disk.hasFailed).map(([nodeId]) => nodeId);
     // Such a stop fails, and the start recovers the data.
-    await Promise.allSettled(failedIds.map((nodeId) => this.#stopNode(nodeId)));
+    await Promise.allSettled(this.failedNodes().map((nodeId) => this.#stopNode(nodeId)));
     const stopped = this.#brokers.brokers.filter((broker) => !isRunning(broker));
     await Promise.all(stopped.map(({ nodeId }) => this.#startNode(nodeId)));
   }

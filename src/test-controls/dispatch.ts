@@ -61,9 +61,15 @@ const commands: Readonly<
     () => 'Began a test',
   ),
   time: clockOf,
+  status: (controls) => ({
+    ...clockOf(controls),
+    failedNodes: controls.failedNodes(),
+    isRecording: controls.isRecording,
+  }),
   advance: action((controls, { duration }) => controls.advance(duration as string)),
   freeze: action((controls) => controls.freeze()),
   resume: action((controls) => controls.resume()),
+  'reset-clock': action((controls) => controls.resetClock()),
   'apply-retention': action(
     (controls, { topic }) => controls.applyRetention(topic as string | undefined),
     ({ topic }) => `Applied retention to ${topic === undefined ? 'all topics' : `topic ${topic}`}`,
@@ -82,7 +88,10 @@ const commands: Readonly<
   'remove-fault': (controls, { id }) => {
     const removed = id === undefined ? counted(controls.faults().length, 'fault') : `fault ${id}`;
     controls.removeFault(id as number | undefined);
-    return { message: `Removed ${removed}`, ...clockOf(controls) };
+    const warnings = controls
+      .failedNodes()
+      .map((node) => `The disk of node ${node} has failed, so it writes nothing until it restarts`);
+    return { message: `Removed ${removed}`, ...clockOf(controls), ...(warnings.length > 0 && { warnings }) };
   },
   'wait-for-fault': async (controls, { id, ...options }) => ({
     message: await controls.waitForFault(id as number, options),

@@ -84,6 +84,10 @@ function obey(
   options: FaultyOptions,
 ): Handled<Reply> {
   options.onHit(context, fault.action === 'close' || fault.action === 'loseAnswer');
+  if (fault.action === 'error') {
+    context.connection.injectedErrors ??= new WeakMap();
+    context.connection.injectedErrors.set(context.header, fault.errorCode);
+  }
   const begin = (): Handled<Reply> => {
     if (fault.action === 'close') return { response: 'close' };
     // The requests behind a silenced one still run, and the client retries them all after its timeout.

@@ -22,6 +22,12 @@ const PERSISTENT = {
   lifetimeMs: 15_000,
 };
 
+/** The usual cause and remedy of the error would mislead. */
+const INJECTED = {
+  cause: 'A test has injected this error as a fault.',
+  remedy: 'If that is not intended, remove the fault: `pyralog test faults` lists it.',
+};
+
 /** Tools send these to find out what exists and what the broker supports. */
 const isLookup = (apiName: string): boolean => /Describe|^List(?!Offsets)|^Delete|^ApiVersions/.test(apiName);
 const isSecretName = (name: string): boolean => /password|secret|jaas|key\b|token|credential/i.test(name);
@@ -100,7 +106,9 @@ function occurrenceOf(request: FailedRequest, apiKey: number): Occurrence {
       errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM,
     isOver: subject.type === 'transaction' ? undefined : untilRecovered(broker.counters.clients, attempt),
     ...(isTransient(errorCode) && PERSISTENT),
-    ...DETAILS[error as ErrorName]?.(request),
+    ...(connection.injectedErrors?.get(context.header) === errorCode
+      ? INJECTED
+      : DETAILS[error as ErrorName]?.(request)),
   };
 }
 

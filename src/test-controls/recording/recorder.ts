@@ -31,6 +31,11 @@ export class Recorder {
     return this.#lines !== null && this.#length <= this.#lengthMax;
   }
 
+  /** Also at its limit, a recording waits for `take`. */
+  get hasStarted(): boolean {
+    return this.#lines !== null;
+  }
+
   /** Discards an earlier recording. */
   start(): void {
     this.#lines = [];
