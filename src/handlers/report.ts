@@ -291,7 +291,12 @@ function reportGroups(query: { topic?: string }, context: RequestContext): Promi
       unread: [],
       hasMoreUnread: false,
     };
+    const uncommitted = (query.topic === undefined ? [...view.subscribedTopics] : []).filter(
+      (topic) => !offsets.has(topic) && findVisibleTopic(context, topic) !== undefined,
+    );
+    if (uncommitted.length > 0) report.uncommittedTopics = uncommitted;
     reports.push(report);
+    leftBytes -= REPORTED_OFFSET_BYTES * uncommitted.length;
     leftBytes -= REPORTED_GROUP_BYTES + 4 * group.length;
     for (const topic of topics) {
       const id = findVisibleTopic(context, topic)?.id;

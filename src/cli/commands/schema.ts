@@ -13,6 +13,7 @@ import type { Incompatibility, ParsedSchema, SchemaType } from '../../schema/for
 import { parseJson } from '../../schema/json';
 import { decodeText } from '../../text/encoding';
 import { printable } from '../../text/printable';
+import { readableMessages, readableRejection } from '../../text/schema-messages';
 import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError, errorText, jsonText, tableText, tell, write } from './output';
 import {
@@ -28,7 +29,6 @@ import {
   withCompatibilityOptions,
 } from './schema-compatibility';
 import { diffLines, layOut } from './schema-diff';
-import { readableMessages, readableRejection } from './schema-messages';
 import { commandConfigOption } from './security-options';
 import { checkTimeout, timeoutOption } from './session';
 

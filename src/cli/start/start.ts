@@ -251,7 +251,11 @@ async function seedingOf(
 async function startDemo(broker: () => RunningBroker, logger: Logger): Promise<void> {
   const { linkRoute } = await import('../../launch/seed/seeding');
   // Test controls replace the broker, so each connection looks it up again.
-  const route = linkRoute({ nodeId: broker().nodeId, connect: (...args) => broker().connect(...args) });
+  const route = linkRoute(
+    { nodeId: broker().nodeId, connect: (...args) => broker().connect(...args) },
+    // The console lists only ordinary clients, but under an authorizer the demo needs the broker's permissions.
+    { isAnonymous: broker().services.authorizer === null },
+  );
   (await import('../../demo/demo')).startTraffic(route, logger);
 }
 

@@ -142,33 +142,44 @@ const ACL_HOST = /^(\*|(\d+\.){3}\d+|.*[:/].*)$/;
 const MATCHING_HOST =
   /^(?:\*|(?:(?:0|[1-9]\d{0,2})(?:\.(?!$)|$)){4}|(?:(?:0|[1-9a-f][\da-f]{0,3})(?::(?!$)|$)){8}|.*\/.*)$/;
 
-function unmatchedPart({ host, name, resourceType }: Acl): string | null {
+/** How a message names the parts of an ACL, and the way to add a second one. */
+export type AclTerms = Readonly<Record<'host' | 'topic' | 'prefixed' | 'repeat', string>>;
+
+const OPTION_TERMS: AclTerms = {
+  host: '--host',
+  topic: '--topic',
+  prefixed: '--prefixed',
+  repeat: 'repeat the option',
+};
+
+export function unmatchedPart({ host, name, resourceType }: Acl, terms: AclTerms): string | null {
   if (!MATCHING_HOST.test(host))
-    return `--host ${host} matches no client: leave out any port and leading zeros, and write an IPv6 address as a range, such as ::1/128`;
+    return `${terms.host} ${host} matches no client: leave out any port and leading zeros, and write an IPv6 address as a range, such as ::1/128`;
   return resourceType === 'TOPIC' && /[,\s]/.test(name)
-    ? `--topic ${name} matches no topic: repeat the option for each topic`
+    ? `${terms.topic} ${name} matches no topic: ${terms.repeat} for each topic`
     : null;
 }
 
 /** Why an ACL that is no mistake may still not do what its author meant; otherwise null. */
-export function aclDoubt(acl: Acl): string | null {
+export function aclDoubt(acl: Acl, terms = OPTION_TERMS): string | null {
   // The commas of a distinguished name stand between attributes.
   return /^[^=]*,[^\s=][^=]*$/.test(acl.principal)
-    ? `${acl.principal} is read as one user with a comma in the name: for several users, repeat the option`
-    : unmatchedPart(acl);
+    ? `${acl.principal} is read as one user with a comma in the name: for several users, ${terms.repeat}`
+    : unmatchedPart(acl, terms);
 }
 
 /** Why an ACL is rejected as one that would never apply to a request; otherwise null. */
-export function aclMistake(acl: Acl): string | null {
+export function aclMistake(acl: Acl, terms = OPTION_TERMS): string | null {
   const { host, name, patternType, permission, principal, resourceType } = acl;
   if (/^user:/i.test(principal) && !principal.startsWith('User:'))
     return `${principal} matches no client, because the type is case-sensitive: write User:${principal.slice('User:'.length)}`;
-  if (!ACL_HOST.test(host)) return `--host ${host} matches no client: use an IP address, a CIDR range or '*'`;
+  if (!ACL_HOST.test(host))
+    return `${terms.host} ${host} matches no client: use an IP address, a CIDR range or '*'`;
   // Such an ALLOW opens nothing, so a script may go on to add the ACLs that work.
-  const unmatched = permission === 'DENY' ? unmatchedPart(acl) : null;
+  const unmatched = permission === 'DENY' ? unmatchedPart(acl, terms) : null;
   if (unmatched !== null) return unmatched;
   return resourceType === 'TOPIC' && name.endsWith('*') && (name !== '*' || patternType === 'PREFIXED')
-    ? `--topic ${name} matches no topic: use '*' alone for all topics, or --prefixed with a name without *`
+    ? `${terms.topic} ${name} matches no topic: use '*' alone for all topics, or ${terms.prefixed} with a name without *`
     : null;
 }
 

@@ -25,6 +25,8 @@ export interface Group extends Retaining {
   checkOffsetDeletion(): ErrorCode;
   checkDeletion(): ErrorCode;
   isSubscribed(topicName: string): boolean;
+  /** Absent or null if the group keeps no such list. */
+  readonly subscribedTopics?: ReadonlySet<string> | null;
   /** Broker time from which the retention time of an offset counts; null while the group may still need it. */
   retainedSinceMs(committed: CommittedOffset): number | null;
   /** The group can be deleted once it has no offsets. */

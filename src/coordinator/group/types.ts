@@ -175,6 +175,8 @@ export interface GroupView {
     ReadonlyMap<number, { readonly offset: number; readonly commitTimestampMs: number }>
   >;
   isSubscribed(topicName: string): boolean;
+  /** Empty if the group keeps no such list. */
+  readonly subscribedTopics: Iterable<string>;
 }
 
 /**

@@ -24,6 +24,10 @@ export class LazyView implements GroupView {
     return this.#group.isSubscribed(topicName);
   }
 
+  get subscribedTopics(): Iterable<string> {
+    return this.#group.subscribedTopics ?? [];
+  }
+
   get offsets(): GroupOffsets {
     return this.#store.group(this.groupId) ?? new Map();
   }

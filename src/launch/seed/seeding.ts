@@ -11,7 +11,7 @@ import { inProcessEndpoint, nodeIdOfInProcessHost } from '../../config/in-proces
 import { hasAllVoters } from '../../config/quorum';
 import { floorsAt } from '../../data-dir/clock-floors';
 import { type IdFloors, NO_FLOORS } from '../../host/id-floors';
-import { brokerCaller } from '../../security/principal';
+import { anonymous, brokerCaller } from '../../security/principal';
 import type { Logger } from '../../telemetry/logger';
 import { SEED_CLIENT_ID } from '../../test-controls/common/control-client';
 import type { Remains, Reseeding } from '../../test-controls/common/reseeding';
@@ -48,14 +48,18 @@ function openListener(config: ListenerChoice, bound: readonly BoundListener[]): 
   return bound.find((one) => one.name === name);
 }
 
-/** Reaches every broker over the links of the cluster, with the permissions of a broker. */
-export function linkRoute(broker: Pick<RunningBroker, 'nodeId' | 'connect'>): Route {
+/** Reaches every broker over the links of the cluster, by default with the permissions of a broker. */
+export function linkRoute(
+  broker: Pick<RunningBroker, 'nodeId' | 'connect'>,
+  { isAnonymous = false } = {},
+): Route {
+  const caller = isAnonymous ? { ...brokerCaller, principal: anonymous } : brokerCaller;
   return {
     bootstrap: [inProcessEndpoint(broker.nodeId)],
     dial: async ({ host }) => {
       try {
         return await InProcessSocket.open((stream) =>
-          broker.connect(nodeIdOfInProcessHost(host) ?? -1, stream, brokerCaller),
+          broker.connect(nodeIdOfInProcessHost(host) ?? -1, stream, caller),
         );
       } catch (error) {
         throw new BrokerConnectionError('UNREACHABLE', `Cannot reach ${host}: ${(error as Error).message}`);

@@ -3,6 +3,8 @@ import { isIP } from 'node:net';
 import {
   type Acl,
   type AclResourceType,
+  type AclTerms,
+  aclDoubt,
   aclMistake,
   aclNames,
   clusterResource,
@@ -12,14 +14,16 @@ import {
   describeAcls,
   principalNamed,
   supportedOperations,
+  unmatchedPart,
 } from '../../../client/admin/acls';
 import { commandLine, optionWith } from '../../../text/command-line';
 import type { Calls } from './api';
 import type { Change } from './common-api';
-import { type Context, changedBy, demandOnCluster } from './context';
+import { type Context, changedBy, connectionOptions, demandOnCluster } from './context';
 import { clusterDenial } from './denials';
 import { ConsoleError, invalid } from './errors';
 import { type Input, isName } from './input';
+import { checkAclChange } from './lockout';
 
 const RESOURCE_OPTIONS: Readonly<Partial<Record<AclResourceType, string>>> = {
   TOPIC: '--topic',
@@ -30,6 +34,13 @@ const RESOURCE_OPTIONS: Readonly<Partial<Record<AclResourceType, string>>> = {
   USER: '--user-principal',
 };
 const RESOURCE_TYPES = Object.keys(RESOURCE_OPTIONS) as AclResourceType[];
+
+const FORM_TERMS: AclTerms = {
+  host: 'The host',
+  topic: 'The name',
+  prefixed: 'the pattern "prefixed"',
+  repeat: 'add a separate ACL',
+};
 
 const spelled = (name: string): string => name.toLowerCase().replaceAll('_', '-');
 
@@ -92,16 +103,22 @@ export async function addAcls(input: Input, context: Context): Promise<Change> {
   for (const acl of acls) {
     const supported = supportedOperations(acl.resourceType);
     const mistake = supported.includes(acl.operation)
-      ? aclMistake(acl)
+      ? (aclMistake(acl, FORM_TERMS) ?? unmatchedPart(acl, FORM_TERMS))
       : `A ${spelled(acl.resourceType)} supports ${supported.map(spelled).join(', ')}`;
     if (mistake !== null) throw invalid(mistake);
   }
+  checkAclChange(context, 'add', acls);
   await createAcls(context.cluster, acls);
-  return changedBy(context, 'acl add', [], commandOptions(acls));
+  const doubt = aclDoubt(acls[0]!, FORM_TERMS);
+  return {
+    ...changedBy(context, 'acl add', [], commandOptions(acls)),
+    ...(doubt !== null && { note: `${doubt}.` }),
+  };
 }
 
 export async function removeAcls(input: Input, context: Context): Promise<Change> {
   const acls = aclsIn(input);
+  checkAclChange(context, 'remove', acls);
   if ((await deleteAcls(context.cluster, acls)).length === 0)
     throw new ConsoleError('not-found', 'There is no such ACL');
   return changedBy(context, 'acl remove', [], commandOptions(acls));
@@ -143,6 +160,9 @@ export async function explainAccess(input: Input, context: Context): Promise<Cal
     patternType: 'LITERAL',
     permission: 'ALLOW',
   };
-  const command = isAllowed || rule !== null ? null : commandLine('acl add', [], commandOptions([missing]));
+  const command =
+    isAllowed || rule !== null
+      ? null
+      : commandLine('acl add', [], [...commandOptions([missing]), ...connectionOptions(context)]);
   return { isAllowed, reason, rule, command };
 }

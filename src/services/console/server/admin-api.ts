@@ -3,7 +3,7 @@ import type { Call, Change, Denial, Empty } from './common-api';
 
 export interface AdminCalls {
   'subject/register': Call<SchemaInput, Change & { id: number; version: number }>;
-  /** Changes nothing. The messages are the registry's. */
+  /** Changes nothing. A schema that cannot be parsed is `invalid`. */
   compatibility: Call<SchemaInput, { isCompatible: boolean; messages: string[] }>;
   /** null: the registry's default. */
   'subject/configure': Call<{ subject: string; compatibility: string | null }, Change>;
@@ -26,7 +26,10 @@ export interface AdminCalls {
   >;
 
   /** Only SCRAM users. */
-  users: Call<Empty, { users: { user: string; mechanisms: string[] }[]; denial: Denial }>;
+  users: Call<
+    Empty,
+    { users: { user: string; mechanisms: string[]; removalDenial: Denial }[]; denial: Denial }
+  >;
   'user/set': Call<{ user: string; password: string; isNew: boolean }, Change>;
   'user/remove': Call<{ user: string }, Change>;
 

@@ -53,7 +53,8 @@ export interface Calls extends AdminCalls, CdcCalls {
   outcomes: Call<{ records: OpenRecord[] }, { outcomes: Outcome[] }>;
   produce: Call<ProduceRequest, ProduceResult>;
 
-  groups: Call<Empty, { groups: GroupSummary[]; isIncomplete?: boolean } & Gathered>;
+  /** `mostLagging`: only the five groups with the largest lag, with their trends. */
+  groups: Call<{ mostLagging?: boolean }, { groups: GroupSummary[]; isIncomplete?: boolean } & Gathered>;
   group: Call<{ group: string }, GroupDetail>;
   'group/reset': Call<ResetRequest, ResetResult>;
   'group/delete': Call<{ group: string }, Change>;
@@ -108,13 +109,21 @@ export interface Session {
   /** null without --test-controls, or if this browser may not use them. */
   tests: TestState | null;
   /** For the banner, which every user sees. null without --test-controls. */
-  testEffects: { isFrozen: boolean; movedMs: number; activeFaults: number } | null;
+  testEffects:
+    | ({ isFrozen: boolean; movedMs: number; activeFaults: number } & Pick<
+        TestState,
+        'failedNodes' | 'isRecording'
+      >)
+    | null;
 }
 
 export interface TestState {
   isFrozen: boolean;
   /** How far the broker's clock is ahead of real time. */
   movedMs: number;
+  /** Brokers on which an injected disk failure has occurred. They write nothing until they restart. */
+  failedNodes: number[];
+  isRecording: boolean;
   faults: { id: number; rule: Record<string, unknown>; seen: number; hits: number; isOver: boolean }[];
 }
 
@@ -252,6 +261,13 @@ export interface TailLine {
   skipped: number;
   /** Why the query may have missed records. */
   problems?: string[];
+  /** Only if it differs from the last one, or at first from a topic that is complete and available. */
+  logs?: {
+    /** By partition, where it is above 0. Earlier records have been deleted. */
+    startOffsets: Record<number, number>;
+    /** Why partitions cannot be followed now. */
+    problems: string[];
+  };
   /** Resumes the stream, for instance when a hidden tab is shown again. */
   cursor: string;
 }
@@ -447,6 +463,7 @@ export interface GroupSummary {
   isLagMsPartial: boolean;
   /** Some partitions were not checked, so `lag` may differ from that on the group's page. */
   isLagEstimate: boolean;
+  trend?: GroupDetail['trend'];
 }
 
 export type GroupDenials = Record<'reset' | 'delete', Denial>;
@@ -609,11 +626,14 @@ export interface SubjectSummary {
   latestVersion: number;
   versions: number;
   compatibility: string;
+  /** The subject has no level of its own. */
+  isInherited: boolean;
 }
 
 export interface SubjectDetail {
   subject: string;
   compatibility: string;
+  isInherited: boolean;
   denials: Record<'register' | 'configure' | 'delete', Denial>;
   /** Oldest first. `schema` is indented, so that versions can be compared by line. */
   versions: {

@@ -196,6 +196,13 @@ export async function readRecord(input: Input, context: Context): Promise<Record
   };
 }
 
+const stateOf = (logs: readonly Range[], problems: string[]): NonNullable<TailLine['logs']> => ({
+  startOffsets: Object.fromEntries(
+    logs.filter(({ startOffset }) => startOffset > 0).map((log) => [log.partition, log.startOffset]),
+  ),
+  problems,
+});
+
 /** Each round sends the newest records since the last one and skips the rest, so nothing is buffered for a slow page. */
 export async function* tail(input: Input, context: Context): AsyncGenerator<TailLine | string> {
   const terms = parseQuery(input.has('query') ? input.text('query') : '');
@@ -204,8 +211,13 @@ export async function* tail(input: Input, context: Context): AsyncGenerator<Tail
     ? parseCursor(input, context)
     : { ranges: await selectedLogs(input, context, []), topicId: topicIdOf(context, topic) };
   const positions = new Map(endsOf(start).map((range) => [range.partition, range]));
+  let sentState = JSON.stringify(stateOf([], []));
   for (let round = 0; ; round++) {
-    const logs = await selectedLogs(input, context, []);
+    const unavailable: string[] = [];
+    const logs = await selectedLogs(input, context, unavailable);
+    const state = stateOf(logs, unavailable);
+    const hasChanged = JSON.stringify(state) !== sentState;
+    sentState = JSON.stringify(state);
     const ranges = logs.map((log) => {
       const position = positions.get(log.partition)?.endOffset ?? 0;
       if (topicId !== topicIdOf(context, topic) || position > log.endOffset)
@@ -227,8 +239,9 @@ export async function* tail(input: Input, context: Context): AsyncGenerator<Tail
     await addEarlierStates(records, decoder, TAIL_STATES_BYTES, context);
     for (const end of endsOf(logs)) positions.set(end.partition, end);
     const missed = options.filter.problems?.() ?? [];
-    if (hasNews)
+    if (hasNews || hasChanged)
       yield {
+        ...(hasChanged && { logs: state }),
         ...(missed.length > 0 ? { problems: missed } : {}),
         records: records.splice(0).reverse(),
         skipped: spanOf(ranges),

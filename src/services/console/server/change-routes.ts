@@ -1,6 +1,6 @@
 /** Which requests change something. The page imports this file too, so it needs nothing of Node. */
 
-const READING_COMMANDS: readonly unknown[] = ['time', 'faults', 'snapshots', 'explain'];
+const READING_COMMANDS: readonly unknown[] = ['time', 'status', 'faults', 'snapshots', 'explain'];
 
 /** A read-only console rejects these requests, and the page reports their outcome if it gets no response. */
 export function isChange(name: string, request: Readonly<Record<string, unknown>>): boolean {

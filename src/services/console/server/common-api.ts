@@ -33,6 +33,8 @@ export interface Failure {
 export interface Change {
   /** The `pyralog` command that has the same effect. */
   command: string;
+  /** A sentence about an effect that the user may not expect. */
+  note?: string;
 }
 
 /** Why the principal may not do something; null if it may. */

@@ -34,7 +34,7 @@ import type { Failure } from './common-api';
 import { checkConnect } from './connect-check';
 import type { Apis, Context } from './context';
 import { ConsoleError, codeOf, invalid, statuses } from './errors';
-import { Logins, loginReason } from './logins';
+import { Logins } from './logins';
 import { RecentChanges } from './recent-changes';
 import { recordSchemasOf } from './record-schemas';
 import { ResponseBuffers } from './response-buffers';
@@ -226,7 +226,7 @@ export class Console implements ConsoleServer {
   #demandPrincipal(visit: Visit): Principal {
     const principal = this.#principalOf(visit);
     if (principal === null)
-      throw new ConsoleError('login-required', loginReason(visit.token, visit.broker.nodeId));
+      throw new ConsoleError('login-required', this.#logins.reasonOf(visit.token, visit.broker.nodeId));
     return principal;
   }
 
@@ -253,6 +253,7 @@ export class Console implements ConsoleServer {
       buffers,
       permissions: permissionsOf(visit, principal),
       principal: user,
+      address,
       hostName: hostNameOf(exchange.headers).replace(/^\[|\]$/g, ''),
       samples: this.#samples,
       nowMs: host.brokerTime.nowMs(),
@@ -302,7 +303,7 @@ export class Console implements ConsoleServer {
       isReadOnly: policy.isReadOnly,
       needsLogin: policy.loginListener !== null,
       principal: principal && principalText(principal),
-      ...(principal === null ? { loginReason: loginReason(visit.token, broker.nodeId) } : {}),
+      ...(principal === null ? { loginReason: this.#logins.reasonOf(visit.token, broker.nodeId) } : {}),
       isRestricted:
         principal === null ||
         !permissionsOf(visit, principal).sees(Operation.alter, Resource.cluster, CLUSTER_NAME),
@@ -311,6 +312,8 @@ export class Console implements ConsoleServer {
       testEffects: tests && {
         isFrozen: tests.isFrozen,
         movedMs: tests.movedMs,
+        failedNodes: tests.failedNodes,
+        isRecording: tests.isRecording,
         activeFaults: tests.faults.filter(({ isOver }) => !isOver).length,
       },
     };

@@ -22,6 +22,8 @@ export interface Context {
   readonly buffers: ResponseBuffers;
   readonly permissions: Permissions;
   readonly principal: string;
+  /** Of the browser or its proxy, as ACLs see it. */
+  readonly address: string;
   /** The name by which the browser reached this machine. */
   readonly hostName: string;
   readonly samples: Samples;

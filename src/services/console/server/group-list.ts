@@ -17,6 +17,7 @@ import { logRanges } from './ranges';
 const SHARE_GROUPS_MAX = 200;
 /** A longer list would displace the trends of the groups that a page shows. */
 const SAMPLED_GROUPS_MAX = 200;
+const LAGGING_GROUPS_MAX = 5;
 /** Up to this many positions, every request reads their records again. */
 const UNCACHED_POSITIONS_MAX = 50;
 /** For one request. */
@@ -31,12 +32,19 @@ interface Position extends Unread {
   readonly rank: number;
 }
 
-export async function listGroups(_input: Input, context: Context): Promise<GroupList> {
+export async function listGroups(input: Input, context: Context): Promise<GroupList> {
   const list = await groupSummaries(context, {});
-  if (list.groups.length <= SAMPLED_GROUPS_MAX)
-    for (const { group, lag } of list.groups)
-      if (lag !== null) context.samples.lag(context.principal, group, context.nowMs, lag);
-  return list;
+  const sample = ({ group, lag }: GroupSummary) =>
+    lag === null ? [] : context.samples.lag(context.principal, group, context.nowMs, lag);
+  if (list.groups.length <= SAMPLED_GROUPS_MAX) list.groups.forEach(sample);
+  if (!input.flag('mostLagging')) return list;
+  const groups = list.groups
+    .filter(({ lag }) => lag)
+    .sort((left, right) => right.lag! - left.lag!)
+    .slice(0, LAGGING_GROUPS_MAX)
+    .map((summary) => ({ ...summary, trend: sample(summary) }));
+  const hasUnknownLag = list.groups.some(({ isLagEstimate, lag }) => isLagEstimate && !lag);
+  return { ...list, groups, ...(hasUnknownLag && { isIncomplete: true }) };
 }
 
 /** With `topic`: only the lag in that topic. */
@@ -59,8 +67,14 @@ export async function groupSummaries(
   const logs = byKey(await logRanges(context, [...byKey(partitions).values()]));
   const groups: GroupSummary[] = [];
   const positions: Position[] = [];
-  for (const { unread, hasMoreUnread, ...report } of reports) {
-    const summary = { ...report, lagMs: null, isLagMsPartial: hasMoreUnread, isLagEstimate: hasMoreUnread };
+  for (const { unread, hasMoreUnread, uncommittedTopics = [], ...report } of reports) {
+    const summary = {
+      ...report,
+      topics: [...report.topics, ...uncommittedTopics],
+      lagMs: null,
+      isLagMsPartial: hasMoreUnread,
+      isLagEstimate: hasMoreUnread,
+    };
     groups.push(summary);
     for (const [rank, [topic, partition, offset, end]] of unread.entries()) {
       const log = logs.get(partitionKey({ topic, partition }));

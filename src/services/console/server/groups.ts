@@ -160,6 +160,7 @@ export async function resetOffsets(input: Input, context: Context): Promise<Rese
     if (denial !== null) throw new ConsoleError('forbidden', denial);
     if (obstacle !== null) throw new ConsoleError('conflict', obstacle);
     await applyOffsetReset(cluster, plan);
+    context.samples.forgetLag(group);
     context.changed(`run ${commandLine('group seek', [group], options)}`, { group });
   }
   const command = commandLine('group seek', [group], [...options, ...connectionOptions(context)]);
@@ -170,5 +171,6 @@ export async function removeGroup(input: Input, context: Context): Promise<Chang
   const group = input.name('group');
   const { error } = await deleteGroup(context.cluster, group);
   if (error !== null) throw error;
+  context.samples.forgetLag(group);
   return changedBy(context, 'group delete', [group], [], { group });
 }

@@ -18,21 +18,16 @@ const ATTEMPTS_MAX = 10_000;
 
 interface Login {
   readonly user: string;
-  readonly expiresAtMs: number;
+  /** On the monotonic clock, which tests do not move. */
+  readonly endsMs: number;
   readonly credentials: string;
+  /** Why it has ended. */
+  reason?: string;
 }
 
 /** Changes with the user's SCRAM password, and when the user is removed. */
 const credentialsOf = ({ metadata }: BrokerServices, user: string): string =>
   JSON.stringify([...(metadata.image.users.get(user)?.credentials ?? [])]);
-
-/** Why a request with this token needs a login. */
-export function loginReason(token: string, nodeId: number): string {
-  const issuer = /^\d{1,10}(?=\.)/.exec(token)?.[0] ?? `${nodeId}`;
-  return issuer === `${nodeId}`
-    ? 'Log in to use the console'
-    : `You logged in at broker ${issuer}, but this request has reached broker ${nodeId}. A load balancer must keep each user at one broker`;
-}
 
 export class Logins {
   readonly #logins = new Map<string, Login>();
@@ -43,11 +38,22 @@ export class Logins {
   userOf(token: string, services: BrokerServices): string | null {
     const login = this.#logins.get(token);
     if (login === undefined) return null;
-    const { credentials, expiresAtMs, user } = login;
-    if (services.host.brokerTime.nowMs() < expiresAtMs && credentials === credentialsOf(services, user))
-      return user;
-    this.#logins.delete(token);
-    return null;
+    if (services.host.monotonic.nowMs() >= login.endsMs)
+      login.reason ??= 'Your login has expired after 8 hours';
+    if (login.credentials !== credentialsOf(services, login.user))
+      login.reason ??= 'Your login has ended, because your password was changed or removed';
+    return login.reason === undefined ? login.user : null;
+  }
+
+  /** Why a request with this token needs a login. */
+  reasonOf(token: string, nodeId: number): string {
+    const issuer = /^\d{1,10}(?=\.)/.exec(token)?.[0];
+    if (issuer === undefined) return 'Log in to use the console';
+    if (issuer !== `${nodeId}`)
+      return `You logged in at broker ${issuer}, but this request has reached broker ${nodeId}. A load balancer must keep each user at one broker`;
+    return (
+      this.#logins.get(token)?.reason ?? 'Your login has ended, because it expired or the broker restarted'
+    );
   }
 
   logOut(token: string): void {
@@ -88,18 +94,15 @@ export class Logins {
       throw new ConsoleError('login-required', 'The user or the password is wrong');
     }
     this.#attempts.delete(key);
-    const nowMs = host.brokerTime.nowMs();
+    const nowMs = host.monotonic.nowMs();
     let own = 0;
     for (const [token, login] of [...this.#logins].reverse()) {
-      if (login.expiresAtMs <= nowMs || (login.user === result.user && ++own >= TOKENS_PER_USER_MAX))
+      if (login.endsMs <= nowMs || (login.user === result.user && ++own >= TOKENS_PER_USER_MAX))
         this.#logins.delete(token);
     }
-    const [token, expiresAtMs] = [
-      `${services.nodeId}.${randomOctets(32).toString('base64url')}`,
-      nowMs + LIFETIME_MS,
-    ];
-    this.#logins.set(token, { user: result.user, expiresAtMs, credentials });
-    return { token, expiresAtMs };
+    const token = `${services.nodeId}.${randomOctets(32).toString('base64url')}`;
+    this.#logins.set(token, { user: result.user, endsMs: nowMs + LIFETIME_MS, credentials });
+    return { token, expiresAtMs: host.brokerTime.nowMs() + LIFETIME_MS };
   }
 
   /** Counts before the check, so that concurrent attempts are limited too. */

@@ -60,6 +60,12 @@ export class Samples {
     return series;
   }
 
+  /** Starts the series of a group again, for all principals. */
+  forgetLag(group: string): void {
+    for (const key of this.#lags.keys())
+      if (key.slice(key.indexOf('\0') + 1) === group) this.#lags.delete(key);
+  }
+
   /** @param realMs  Monotonic: rates are per real second, also when a test has moved the broker's clock. */
   throughput(
     atMs: number,

@@ -3,11 +3,12 @@ import { ConnectJson } from '../../../client/cdc/logical-values';
 import { Budget } from '../../../schema/budget';
 import { findMessage, messagesOf } from '../../../schema/message-names';
 import { shellWords } from '../../../text/command-line';
+import { readableMessages, readableRejection } from '../../../text/schema-messages';
 import type { Calls } from './api';
 import type { Change } from './common-api';
 import type { Context } from './context';
 import { codecOf, connectSchemaIn, hasSchemas, PAYLOAD_STEPS, schemasOf } from './decoder';
-import { ConsoleError, invalid } from './errors';
+import { ConsoleError, codeOf, invalid } from './errors';
 import type { Input } from './input';
 import { indented, REGISTRY_OFF } from './subjects';
 
@@ -37,7 +38,7 @@ async function send(
   if (response.status < 300) return result;
   const code =
     response.status >= 500 ? 'unavailable' : (CODES[response.status as keyof typeof CODES] ?? 'invalid');
-  throw new ConsoleError(code, result.message);
+  throw new ConsoleError(code, readableRejection(result.message));
 }
 
 function subjectIn(input: Input): { subject: string; segment: string } {
@@ -71,15 +72,24 @@ export async function checkSchema(
   input: Input,
   context: Context,
 ): Promise<Calls['compatibility']['response']> {
-  const target = `/compatibility/subjects/${subjectIn(input).segment}/versions?verbose=true`;
-  const result = await send(context, 'POST', target, schemaIn(input));
-  return { isCompatible: result.is_compatible as boolean, messages: result.messages as string[] };
+  const target = `/compatibility/subjects/${subjectIn(input).segment}/versions`;
+  // Only without `verbose` does the registry tell an invalid schema from an incompatible one.
+  if ((await send(context, 'POST', target, schemaIn(input))).is_compatible)
+    return { isCompatible: true, messages: [] };
+  const result = await send(context, 'POST', `${target}?verbose=true`, schemaIn(input));
+  return {
+    isCompatible: result.is_compatible as boolean,
+    messages: readableMessages(result.messages as string[]),
+  };
 }
 
 export async function configureSubject(input: Input, context: Context): Promise<Change> {
   const path = `/config/${subjectIn(input).segment}`;
   const body = input.has('compatibility') ? { compatibility: input.name('compatibility') } : undefined;
-  await send(context, body ? 'PUT' : 'DELETE', path, body);
+  await send(context, body ? 'PUT' : 'DELETE', path, body).catch((error: unknown) => {
+    // A subject without a level of its own has the default already.
+    if (body || codeOf(error) !== 'not-found') throw error;
+  });
   const url = `REGISTRY_URL${path}`;
   return changed(
     context,

@@ -22,10 +22,13 @@ async function open(context: Context) {
     state,
     access: subjectAccessOf(context.permissions),
     versionsOf: (subject: string) => state.versions(subject).filter(({ isDeleted }) => !isDeleted),
-    compatibilityOf: (subject: string): string =>
-      configInScope(state, subject).compatibilityLevel ??
-      state.config(null)?.compatibilityLevel ??
-      services.config.value('registry.compatibility.level')!,
+    compatibilityOf: (subject: string) => ({
+      compatibility:
+        configInScope(state, subject).compatibilityLevel ??
+        state.config(null)?.compatibilityLevel ??
+        services.config.value('registry.compatibility.level')!,
+      isInherited: state.config(subject)?.compatibilityLevel === undefined,
+    }),
   };
 }
 
@@ -45,7 +48,7 @@ export async function listSubjects(_input: Input, context: Context): Promise<Cal
       type: latest.schema.schemaType,
       latestVersion: latest.version,
       versions: versions.length,
-      compatibility: compatibilityOf(subject),
+      ...compatibilityOf(subject),
     };
   });
   return { subjects };
@@ -87,7 +90,7 @@ export async function describeSubject(input: Input, context: Context): Promise<S
     configure: denial('alter-config'),
     delete: denial('delete'),
   };
-  return { subject, compatibility: compatibilityOf(subject), versions, denials };
+  return { subject, ...compatibilityOf(subject), versions, denials };
 }
 
 /** Works on tokens, so that numbers stay as they are written. */

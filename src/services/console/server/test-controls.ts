@@ -14,10 +14,19 @@ const DEFAULT_ADMIN = /^(?:localhost|127\.0\.0\.1):9644$/;
 const MOVED_MS_MIN = 1_000;
 
 export async function testStateOf(tests: TestEndpoint): Promise<TestState> {
-  const { frozen, time } = (await tests.run('time', {})) as { frozen: boolean; time: string };
+  const { failedNodes, frozen, isRecording, time } = (await tests.run('status', {})) as {
+    frozen: boolean;
+    time: string;
+  } & Pick<TestState, 'failedNodes' | 'isRecording'>;
   const movedMs = Date.parse(time) - Date.now();
   const { faults } = (await tests.run('faults', {})) as Pick<TestState, 'faults'>;
-  return { isFrozen: frozen, movedMs: Math.abs(movedMs) < MOVED_MS_MIN ? 0 : movedMs, faults };
+  return {
+    isFrozen: frozen,
+    movedMs: Math.abs(movedMs) < MOVED_MS_MIN ? 0 : movedMs,
+    failedNodes,
+    isRecording,
+    faults,
+  };
 }
 
 /** @param admin  The host and port by which the browser reached the admin port. */

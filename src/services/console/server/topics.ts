@@ -8,13 +8,15 @@ import { check, ResponseError } from '../../../client/errors';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Operation } from '../../../security/authorizer/actions';
 import { mergeClients } from '../../../telemetry/merge-clients';
+import { counted } from '../../../text/counted';
 import type { Calls, TopicClient, TopicDetail, TopicOutline, TopicSummary } from './api';
 import type { Change } from './common-api';
 import { type Context, changedBy, seesCluster, seesTopic } from './context';
 import { creationDenial, topicDenials } from './denials';
-import { invalid } from './errors';
+import { ConsoleError, invalid } from './errors';
 import { groupSummaries } from './group-list';
 import { Input, isName } from './input';
+import { logRanges, partitionsOf } from './ranges';
 
 const DYNAMIC_TOPIC_CONFIG = 1;
 const TOPIC_RESOURCE = 2;
@@ -61,6 +63,9 @@ export async function listTopics(_input: Input, context: Context): Promise<Calls
   };
 }
 
+const needsDeletePolicy = (topic: string): string =>
+  `To empty ${topic}, its cleanup.policy must include delete, as in compact,delete`;
+
 export async function outlineTopic(input: Input, context: Context): Promise<TopicOutline> {
   const topic = input.name('topic');
   const { errorCode, isInternal, partitions } = (await context.cluster.describe([topic])).topics[0]!;
@@ -92,10 +97,16 @@ export async function describeTopic(input: Input, context: Context): Promise<Top
             .map(({ bytes, lastAtMs }) => ({ clientId, principal, address, bytes, lastAtMs })),
         )
       : null;
+  const configs = seesTopic(context, topic, Operation.describeConfigs)
+    ? await configsOf(topic, context)
+    : null;
+  const policy = configs?.find(({ name }) => name === 'cleanup.policy')?.value ?? 'delete';
+  const denials = topicDenials(context, topic);
+  if (policy.includes('compact') && !policy.includes('delete')) denials.empty ??= needsDeletePolicy(topic);
   return {
     topic,
     topicId: id,
-    denials: topicDenials(context, topic),
+    denials,
     isInternal: isInternal || topic === SCHEMAS_TOPIC_NAME,
     partitions: partitions.map(({ index, inSyncReplicas, leaderId, replicas }) => {
       const [, , startOffset = null, endOffset = null, , sizeBytes = null] = logs.get(index) ?? [];
@@ -109,7 +120,7 @@ export async function describeTopic(input: Input, context: Context): Promise<Top
         sizeBytes,
       };
     }),
-    configs: seesTopic(context, topic, Operation.describeConfigs) ? await configsOf(topic, context) : null,
+    configs,
     writers: clientsThat('writes'),
     readers: clientsThat('reads'),
     groups: groups
@@ -161,7 +172,12 @@ export async function addTopic(input: Input, context: Context): Promise<Change> 
     replicationFactor < 0 ? [] : ['--replicas', replicationFactor],
     configs.flatMap(([key, value]) => ['--config', `${key}=${value}`]),
   ];
-  return changed(context, name, 'create', ...options.flat());
+  const { size } = context.broker.services.metadata.image.brokers;
+  const note = `It has ${counted(size, 'replica')} instead of ${replicationFactor}, because the cluster has only ${counted(size, 'broker')}.`;
+  return {
+    ...changed(context, name, 'create', ...options.flat()),
+    ...(replicationFactor > size && { note }),
+  };
 }
 
 export async function changeTopic(input: Input, context: Context): Promise<Change> {
@@ -195,6 +211,9 @@ export async function changeTopic(input: Input, context: Context): Promise<Chang
 }
 
 export async function emptyTopic(input: Input, context: Context): Promise<Change> {
+  const problems: string[] = [];
+  await logRanges(context, await partitionsOf(context, input.name('topic'), null), problems);
+  if (problems.length > 0) throw new ConsoleError('conflict', `${problems[0]}. Nothing was deleted`);
   const topic = await context.cluster.topic(input.name('topic'));
   const plan = await planTrim(context.cluster, topic, { kind: 'end', minus: 0 });
   const results = await applyTrim(context.cluster, topic, plan);
@@ -206,9 +225,12 @@ export async function emptyTopic(input: Input, context: Context): Promise<Change
       ({ error }) => error instanceof ResponseError && error.errorCode === ErrorCode.POLICY_VIOLATION,
     )
   )
-    throw invalid(`To empty ${topic.name}, its cleanup.policy must include delete, as in compact,delete`);
-  for (const { error } of results) if (error !== null) throw error;
-  return change!;
+    throw invalid(needsDeletePolicy(topic.name));
+  const error = results.find((result) => result.error !== null)?.error;
+  if (!error) return change!;
+  throw change === null
+    ? error
+    : new ConsoleError('unavailable', `Only some partitions were emptied. ${error.message}`);
 }
 
 export async function removeTopic(input: Input, context: Context): Promise<Change> {

@@ -14,17 +14,20 @@ import {
   quotaKeys,
 } from '../../../client/admin/quotas';
 import { optionWith } from '../../../text/command-line';
+import { counted } from '../../../text/counted';
 import type { Calls } from './api';
 import type { Change } from './common-api';
 import { type Context, changedBy, demandOnCluster } from './context';
 import { clusterDenial } from './denials';
 import { ConsoleError, invalid } from './errors';
 import { Input } from './input';
+import { removalDenial } from './lockout';
 
 export async function listUsers(_input: Input, context: Context): Promise<Calls['users']['response']> {
   const users = (await describeCredentials(context.cluster, [])).map(({ credentials, user }) => ({
     user,
     mechanisms: credentials.map(({ mechanism }) => mechanismOf(mechanism)),
+    removalDenial: removalDenial(context, user),
   }));
   return { users, denial: clusterDenial(context, 'Alter') };
 }
@@ -56,8 +59,13 @@ export async function removeUser(input: Input, context: Context): Promise<Change
   const user = input.name('user');
   const known = await mechanismsOf(user, context);
   if (known.length === 0) throw new ConsoleError('not-found', `User ${user} has no password`);
+  const denial = removalDenial(context, user);
+  if (denial !== null) throw new ConsoleError('conflict', denial);
   await removePasswords(context.cluster, user, known);
-  return changedBy(context, 'user remove', [user]);
+  const { acls } = context.broker.services.metadata.image;
+  const count = [...acls.values()].filter(({ principal }) => principal === `User:${user}`).length;
+  const note = `User:${user} still has ${counted(count, 'ACL')}, which a new user of that name would get.`;
+  return { ...changedBy(context, 'user remove', [user]), ...(count > 0 && { note }) };
 }
 
 export async function listQuotas(_input: Input, context: Context): Promise<Calls['quotas']['response']> {

@@ -30,6 +30,7 @@ export const logoutReason = signal('');
 export function setToken(value: string | null): void {
   if (value === null) sessionStorage.removeItem(TOKEN_KEY);
   else sessionStorage.setItem(TOKEN_KEY, value);
+  if (value !== null) logoutReason.value = '';
   token.value = value;
 }
 
@@ -116,12 +117,14 @@ export async function* rawLines<Name extends keyof Streams>(
   name: Name,
   request: Streams[Name]['request'],
   abort: AbortSignal,
+  onResponse?: () => void,
 ): AsyncGenerator<string> {
   const body = bodyOf(request);
   const { inTime, abort: ended } = exchangeOf(name, body, [abort]);
   const reader = (await inTime(post(name, body, ended)))
     .body!.pipeThrough(new TextDecoderStream())
     .getReader();
+  onResponse?.();
   let rest = '';
   for (let chunk = await inTime(reader.read()); !chunk.done; chunk = await inTime(reader.read())) {
     const complete = chunk.value.split('\n');
@@ -142,6 +145,7 @@ export async function* lines<Name extends keyof Streams>(
   name: Name,
   request: Streams[Name]['request'],
   abort: AbortSignal,
+  onResponse?: () => void,
 ): AsyncGenerator<Exclude<Streams[Name]['line'], Failure>> {
-  for await (const line of rawLines(name, request, abort)) yield JSON.parse(line);
+  for await (const line of rawLines(name, request, abort, onResponse)) yield JSON.parse(line);
 }

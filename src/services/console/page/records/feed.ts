@@ -7,6 +7,7 @@ import type {
   RecordsRequest,
   SearchProgress,
   SearchRequest,
+  TailLine,
   TailRequest,
 } from '../../server/api';
 import type { Decodings } from '../../server/common-api';
@@ -37,6 +38,8 @@ export interface FeedState {
   readonly isCut: boolean;
   readonly error: ApiError | null;
   readonly liveError: ApiError | null;
+  /** Why live records of some partitions are missing now. */
+  readonly liveProblems: readonly string[];
   readonly problems: readonly string[];
   readonly hiddenCount: number;
   /** Offsets that the live view passed over. */
@@ -81,6 +84,7 @@ export class Feed {
     isCut: false,
     error: null,
     liveError: null,
+    liveProblems: [],
     problems: [],
     hiddenCount: 0,
     skipped: 0,
@@ -130,14 +134,16 @@ export class Feed {
 
   /** Receives live records until the result is called, and reconnects where the stream broke off. */
   follow(request: TailRequest): () => void {
-    return poll(1000, async (abort) => {
+    const stop = poll(1000, async (abort) => {
       try {
         const from = this.#tailCursor === undefined ? {} : { cursor: this.#tailCursor };
-        for await (const { records, skipped, cursor, problems = [] } of lines(
+        for await (const { records, skipped, cursor, logs, problems = [] } of lines(
           'tail',
           { ...request, ...from },
           abort,
+          () => this.#update({ liveError: null, liveProblems: [] }),
         )) {
+          if (logs !== undefined) this.#applyLogs(logs);
           const state = this.state.peek();
           const waiting = [...records.toReversed(), ...state.waiting];
           const dropped = waiting.splice(LIVE_ROWS_MAX).length;
@@ -146,7 +152,6 @@ export class Feed {
             waiting,
             skipped: state.skipped + skipped + dropped,
             problems: [...new Set([...state.problems, ...problems])].slice(0, PROBLEMS_MAX),
-            liveError: null,
           });
           this.hold(this.#isHeld);
         }
@@ -155,6 +160,10 @@ export class Feed {
       }
       return true;
     });
+    return () => {
+      stop();
+      this.#update({ liveError: null, liveProblems: [] });
+    };
   }
 
   /** Updates the rows of open transactions as those end, until the result is called. */
@@ -236,6 +245,15 @@ export class Feed {
       if (progress.end !== undefined) return;
     }
     throw new ApiError('offline', 'The search broke off before its end.');
+  }
+
+  /** Removes the rows of deleted records. Throws `conflict` if a partition that the rows lack is available again. */
+  #applyLogs({ problems, startOffsets }: NonNullable<TailLine['logs']>): void {
+    const { rows, waiting, liveProblems, problems: ofRows } = this.state.peek();
+    if (liveProblems.some((problem) => ofRows.includes(problem) && !problems.includes(problem)))
+      throw new ApiError('conflict', 'A partition is available again.');
+    const exists = ({ offset, partition }: RecordRow): boolean => offset >= (startOffsets[partition] ?? 0);
+    this.#update({ rows: rows.filter(exists), waiting: waiting.filter(exists), liveProblems: problems });
   }
 
   #cursor(): { cursor?: string } {

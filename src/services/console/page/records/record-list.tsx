@@ -130,7 +130,7 @@ const withTerm = (term: string): string => {
 };
 
 export function RecordList({ feed, empty, showsTopic = false, searchLink = withTerm }: RecordListProps) {
-  const { rows, waiting, problems, liveError, error } = feed.state.value;
+  const { rows, waiting, problems, liveError, liveProblems, error } = feed.state.value;
   const address = parseAddress(parameter('record'));
   const [isAtTop, setAtTop] = useState(true);
   useLayoutEffect(() => feed.hold(!isAtTop || address !== null), [feed, isAtTop, address === null]);
@@ -144,10 +144,10 @@ export function RecordList({ feed, empty, showsTopic = false, searchLink = withT
   };
   return (
     <>
-      <Problems of={problems} />
-      {liveError !== null &&
-        !['offline', 'conflict'].includes(liveError.code) &&
-        sessionError.value === null && <Notice>No live records: {liveError.message}</Notice>}
+      <Problems of={[...new Set([...liveProblems, ...problems])]} />
+      {liveError !== null && liveError.code !== 'conflict' && sessionError.value === null && (
+        <Notice kind="outdated">No live records: {liveError.message}</Notice>
+      )}
       <div class="split">
         <div class="list">
           {waiting.length > 0 && (

@@ -18,12 +18,26 @@ interface AdminListProps<Row> {
   addDialog: VNode;
   editDialog?: (row: Row) => VNode;
   remove: (row: Row) => Promise<Change>;
+  removalDenial?: (row: Row) => Denial;
+  /** Of a removal, as a sentence. */
+  consequence?: string;
   /** Shown above the table. */
   children?: ComponentChildren;
 }
 
 export function AdminList<Row>(props: AdminListProps<Row>) {
-  const { noun, columns, textOf, denial, addDialog, editDialog, remove, children } = props;
+  const {
+    noun,
+    columns,
+    textOf,
+    denial,
+    addDialog,
+    editDialog,
+    remove,
+    removalDenial,
+    consequence,
+    children,
+  } = props;
   const rows = filtered(props.rows, parameter('q'), textOf);
   const confirm = (row: Row) => (
     <Confirm
@@ -32,13 +46,14 @@ export function AdminList<Row>(props: AdminListProps<Row>) {
       run={async () => reportChange(`Removed the ${noun}`, await remove(row))}
     >
       {textOf(row)}
+      {consequence && `: ${consequence}`}
     </Confirm>
   );
-  const button = (action: string, row: Row, dialog: (row: Row) => VNode) => (
+  const button = (action: string, row: Row, dialog: (row: Row) => VNode, own: Denial = null) => (
     <ChangeButton
       kind="quiet"
       label={`${action} ${textOf(row)}`}
-      denial={denial}
+      denial={denial ?? own}
       onClick={() => openDialog(dialog(row))}
     >
       {action}
@@ -50,7 +65,7 @@ export function AdminList<Row>(props: AdminListProps<Row>) {
     isNumber: true,
     cell: (row) => (
       <>
-        {editDialog && button('Edit', row, editDialog)} {button('Remove', row, confirm)}
+        {editDialog && button('Edit', row, editDialog)} {button('Remove', row, confirm, removalDenial?.(row))}
       </>
     ),
   };

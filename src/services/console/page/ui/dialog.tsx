@@ -1,10 +1,10 @@
 /** Modal dialogs, and the message after a change. */
 import { signal } from '@preact/signals';
-import { type ComponentChildren, Fragment, type VNode } from 'preact';
+import { type ComponentChildren, Fragment, isValidElement, type VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Change } from '../../server/common-api';
 import { ApiError, asApiError, changeScope, noticingDelay } from '../core/api';
-import { failureText } from '../core/failure';
+import { failureText, sentence } from '../core/failure';
 import { refresh } from '../core/session';
 import { showFailure, toast } from '../core/toast';
 import { Button, Command, IconButton } from './controls';
@@ -27,8 +27,8 @@ export function openDialog(content: VNode | null): void {
 export const closeDialog = (): void => openDialog(null);
 
 /** Shows a change with its command, and brings the screen up to date. */
-export function reportChange(message: string, { command }: Change): void {
-  toast.value = { message, command };
+export function reportChange(message: string, { command, note }: Change): void {
+  toast.value = { message: note === undefined ? message : `${sentence(message)} ${note}`, command };
   refresh();
 }
 
@@ -132,8 +132,12 @@ export function fieldsOf(form: HTMLFormElement): Fields {
   return (name) => String(data.get(name) ?? '');
 }
 
-/** @param abort  Fires when the dialog closes. Pass it to each call that follows an `await`. */
-type Submit = (field: Fields, abort: AbortSignal) => Promise<void>;
+/**
+ * An action that changes nothing, such as a check, returns its result, and the dialog stays open.
+ *
+ * @param abort  Fires when the dialog closes. Pass it to each call that follows an `await`.
+ */
+type Submit = (field: Fields, abort: AbortSignal) => Promise<unknown>;
 
 const IDLE = { isBusy: false, isLate: false, error: null as ApiError | null };
 
@@ -151,13 +155,18 @@ export function useSubmit() {
   return { ...state, run };
 }
 
-interface FormDialogProps {
-  title: string;
+interface Action {
   /** The text of the button. */
   action: string;
   submit: Submit;
-  /** A second button, which also closes the dialog when it succeeds. */
-  other?: { action: string; submit: Submit } | undefined;
+  /** What the action would put at risk with these values, as a sentence. The user must then confirm it. */
+  risk?: (field: Fields) => string | null;
+}
+
+interface FormDialogProps extends Action {
+  title: string;
+  /** A second button. */
+  other?: Action | undefined;
   isDangerous?: boolean;
   isBlocked?: boolean;
   /** Whether closing would lose the user's work. By default, any input counts. */
@@ -168,19 +177,26 @@ interface FormDialogProps {
   children: ComponentChildren;
 }
 
-function DiscardQuestion({ isBusy, onKeep }: { isBusy: boolean; onKeep: () => void }) {
+interface QuestionProps {
+  text: string;
+  no: string;
+  yes: string;
+  onYes: () => void;
+}
+
+/** Takes the place of a dialog's buttons. The harmless choice has the focus. */
+function Question({ text, no, yes, onYes, onNo }: QuestionProps & { onNo: () => void }) {
   const element = useRef<HTMLElement>(null);
-  useLayoutEffect(() => {
-    const previous = document.activeElement as HTMLElement | null;
-    element.current!.querySelector('button')!.focus();
-    return () => previous?.focus();
-  }, []);
+  const [previous] = useState(() => document.activeElement as HTMLElement | null);
+  useLayoutEffect(() => element.current!.querySelector('button')!.focus(), []);
+  // Not a layout effect, because the buttons must be visible again first.
+  useEffect(() => () => void (document.activeElement === document.body && previous?.focus()), []);
   return (
     <footer ref={element}>
-      <p role="alert">{isBusy && 'Closing does not undo the request. '}Discard what you entered?</p>
-      <Button onClick={onKeep}>{isBusy ? 'Keep waiting' : 'Keep editing'}</Button>
-      <Button kind="danger" onClick={closeDialog}>
-        Discard
+      <p role="alert">{text}</p>
+      <Button onClick={onNo}>{no}</Button>
+      <Button kind="danger" onClick={onYes}>
+        {yes}
       </Button>
     </footer>
   );
@@ -188,48 +204,65 @@ function DiscardQuestion({ isBusy, onKeep }: { isBusy: boolean; onKeep: () => vo
 
 /** Closes when `submit` succeeds, and otherwise shows why it failed and whether it may have taken effect. */
 export function FormDialog(props: FormDialogProps) {
-  const { title, action, submit, other, isDangerous, isBlocked, doubt, kind = '', children } = props;
+  const { title, action, other, isDangerous, isBlocked, doubt, kind = '', children } = props;
   const [abort] = useState(() => dialog.peek()!.lifetime.signal);
   const form = useRef<HTMLFormElement>(null);
-  const [hasInput, setHasInput] = useState(false);
-  const [isAsking, setIsAsking] = useState(false);
+  const [inputCount, setInputCount] = useState(0);
+  /** The last action's result, and the state of the form that it is about. */
+  const [last, setLast] = useState<{ inputCount: number; result?: VNode }>({ inputCount });
+  const [question, setQuestion] = useState<QuestionProps | null>(null);
   const { isBusy, isLate, error, run } = useSubmit();
-  const start = (chosen: Submit): void => {
-    setIsAsking(false);
+  const start = (chosen: Action, isConfirmed = false): void =>
     run(form.current!, async (field) => {
+      setLast({ inputCount });
+      setQuestion(null);
+      const text = isConfirmed ? null : chosen.risk?.(field);
+      if (text) return setQuestion({ text, no: 'Back', yes: 'Continue', onYes: () => start(chosen, true) });
       try {
-        await chosen(field, abort);
-        if (!abort.aborted) closeDialog();
+        const result = await chosen.submit(field, abort);
+        if (isValidElement(result)) setLast({ inputCount, result });
+        else if (!abort.aborted) closeDialog();
       } catch (thrown) {
         if (asApiError(thrown).isUncertain && abort.aborted) reportFailure(thrown, doubt);
         else if (asApiError(thrown).isUncertain) refresh();
         throw thrown;
       }
     });
-  };
   const onSubmit = (event: Event): void => {
     event.preventDefault();
-    if (!isBlocked) start(submit);
+    if (!isBlocked) start(props);
   };
   const submitOnCtrlEnter = (event: KeyboardEvent): void => {
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) form.current!.requestSubmit();
   };
   const onInput = (): void => {
-    setHasInput(true);
-    setIsAsking(false);
+    setInputCount((count) => count + 1);
+    setQuestion(null);
   };
-  const dismiss = (): void => ((props.isEdited ?? hasInput) ? setIsAsking(!isAsking) : closeDialog());
+  const dismiss = (): void => {
+    if (question !== null) return setQuestion(null);
+    if (!(props.isEdited ?? inputCount > 0)) return closeDialog();
+    const text = `${isBusy ? 'Closing does not undo the request. ' : ''}Discard what you entered?`;
+    setQuestion({ text, no: isBusy ? 'Keep waiting' : 'Keep editing', yes: 'Discard', onYes: closeDialog });
+  };
+  const isCurrent = last.inputCount === inputCount;
   return (
     <Dialog title={title} kind={kind} onDismiss={dismiss}>
       <form ref={form} onSubmit={onSubmit} onKeyDown={submitOnCtrlEnter} onInput={onInput}>
         <div class="form">{children}</div>
         {isLate && <Notice>Still waiting for the broker.</Notice>}
-        {error && <Notice tone="bad">{failureText(error, doubt)}</Notice>}
-        {isAsking && <DiscardQuestion isBusy={isBusy} onKeep={() => setIsAsking(false)} />}
-        <footer hidden={isAsking}>
+        {isCurrent && last.result}
+        {error && (
+          <Notice tone={isCurrent || error.isUncertain ? 'bad' : 'info'}>
+            {!isCurrent && 'Before your last edit: '}
+            {failureText(error, doubt)}
+          </Notice>
+        )}
+        {question && <Question {...question} onNo={() => setQuestion(null)} />}
+        <footer hidden={question !== null}>
           {other && (
             <p>
-              <Button onClick={() => start(other.submit)}>{other.action}</Button>
+              <Button onClick={() => start(other)}>{other.action}</Button>
             </p>
           )}
           <Button onClick={dismiss}>Cancel</Button>

@@ -1,6 +1,6 @@
 /** Causes: the broker's events, and its explanation of a state. */
 import type { BrokerEvent, Calls, EventFilter, EventKind } from '../../server/api';
-import { dateTime, integer, timestamp } from '../core/format';
+import { bytes, dateTime, integer, timestamp } from '../core/format';
 import { link } from '../core/router';
 import { isRestricted, nowMs } from '../core/session';
 import { useCall } from '../core/use-call';
@@ -109,11 +109,17 @@ export function Events({ filter, empty }: { filter: EventFilter; empty: string }
 }
 
 const ISO_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
+/** Other numbers of bytes are limits, or are compared with one, so they stay exact. */
+const DISK_SIZE =
+  /(?:(?<=takes? |segments?, )(?=\d+ bytes)|\b(?=(?:\d+ of )?\d+ bytes are free))(\d+)(?: bytes)?/g;
 
 export function Explanation({ of }: { of: Calls['explain']['request'] }) {
   const loaded = useCall('explain', of, 5000);
   const textOf = (lines: readonly string[]): string =>
-    lines.join('\n').replace(ISO_TIME, (time) => dateTime(Date.parse(time)));
+    lines
+      .join('\n')
+      .replace(ISO_TIME, (time) => dateTime(Date.parse(time)))
+      .replace(DISK_SIZE, (_all, count) => bytes(Number(count)));
   return (
     <Await of={loaded}>
       {({ lines }) => (

@@ -131,49 +131,60 @@ const questionOf = (field: Fields): Calls['access']['request'] => ({
 });
 
 function Question({ operations }: { operations: Operations }) {
+  // The result is for the values in the URL.
+  const [isEdited, setIsEdited] = useState(false);
   const [type, setType] = useState(
     parameter('resourceType') in operations ? parameter('resourceType') : 'TOPIC',
   );
   const onSubmit = (event: Event): void => {
     event.preventDefault();
+    setIsEdited(false);
     go(link(['access', 'check'], questionOf(fieldsOf(event.currentTarget as HTMLFormElement))));
   };
   return (
-    <form class="form" onSubmit={onSubmit}>
-      <div class="columns">
-        <Field
-          isRequired
-          label="Principal"
-          name="principal"
-          initial={parameter('principal')}
-          placeholder="User:alice"
-        />
-        <Field isRequired label="Client address" name="host" initial={parameter('host') || '127.0.0.1'} />
-      </div>
-      <div class="columns">
-        <Choice
-          label="Resource"
-          name="resourceType"
-          options={Object.keys(operations)}
-          initial={type}
-          textOf={words}
-          onChange={setType}
-        />
-        <Choice
-          label="Operation"
-          name="operation"
-          options={operations[type]!.filter((operation) => operation !== 'ALL')}
-          initial={parameter('operation')}
-          textOf={words}
-        />
-      </div>
-      {type !== 'CLUSTER' && <Field isRequired label="Name" name="name" initial={parameter('name')} />}
-      <div>
-        <button type="submit" class="button primary">
-          Check
-        </button>
-      </div>
-    </form>
+    <>
+      <Card
+        title="Why was this denied?"
+        aside={<a href={link(['events'], { kind: 'access-denied' })}>Recent denials</a>}
+      >
+        <form class="form" onSubmit={onSubmit} onInput={() => setIsEdited(true)}>
+          <div class="columns">
+            <Field
+              isRequired
+              label="Principal"
+              name="principal"
+              initial={parameter('principal')}
+              placeholder="User:alice"
+            />
+            <Field isRequired label="Client address" name="host" initial={parameter('host') || '127.0.0.1'} />
+          </div>
+          <div class="columns">
+            <Choice
+              label="Resource"
+              name="resourceType"
+              options={Object.keys(operations)}
+              initial={type}
+              textOf={words}
+              onChange={setType}
+            />
+            <Choice
+              label="Operation"
+              name="operation"
+              options={operations[type]!.filter((operation) => operation !== 'ALL')}
+              initial={parameter('operation')}
+              textOf={words}
+            />
+          </div>
+          {type !== 'CLUSTER' && <Field isRequired label="Name" name="name" initial={parameter('name')} />}
+          <div>
+            <button type="submit" class="button primary">
+              Check
+            </button>
+          </div>
+        </form>
+      </Card>
+      {parameter('principal') !== '' && !isEdited && <Answer />}
+    </>
   );
 }
 
@@ -205,13 +216,7 @@ export function AccessCheck() {
     <Await of={loaded}>
       {({ operations }) => (
         <Scroller label="Check of a request">
-          <Card
-            title="Why was this denied?"
-            aside={<a href={link(['events'], { kind: 'access-denied' })}>Recent denials</a>}
-          >
-            <Question key={location.hash} operations={operations} />
-          </Card>
-          {parameter('principal') !== '' && <Answer />}
+          <Question key={location.hash} operations={operations} />
         </Scroller>
       )}
     </Await>

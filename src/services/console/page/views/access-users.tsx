@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import type { Quota } from '../../server/admin-api';
 import { ApiError, call } from '../core/api';
 import { bytes } from '../core/format';
+import { plain } from '../core/setting-values';
 import { useCall } from '../core/use-call';
 import { AdminList } from '../ui/admin-list';
 import { Badge } from '../ui/controls';
@@ -50,6 +51,8 @@ export function Users() {
           denial={denial}
           addDialog={<PasswordDialog />}
           editDialog={({ user }) => <PasswordDialog user={user} />}
+          removalDenial={(row) => row.removalDenial}
+          consequence="The user can no longer log in. Its ACLs and quotas stay."
           remove={({ user }) => call('user/remove', { user })}
         >
           <p class="muted">
@@ -80,7 +83,7 @@ const QUOTA_COLUMNS: readonly Column<Quota>[] = [
 ];
 
 async function saveQuota(entity: Quota['entity'], key: string, text: string): Promise<void> {
-  const value = Number(text);
+  const value = Number(plain(key, text));
   if (!(value > 0 && Number.isFinite(value)))
     throw new ApiError('invalid', 'The value must be a positive number.');
   reportChange(`Set ${key}`, await call('quota/set', { entity, key, value }));

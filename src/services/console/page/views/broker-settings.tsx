@@ -4,13 +4,13 @@ import type { Calls } from '../../server/api';
 import { call } from '../core/api';
 import { NONE } from '../core/format';
 import { linkHere, parameter, replace } from '../core/router';
+import { plain, readable, riskOf, unitHint } from '../core/setting-values';
 import { useCall } from '../core/use-call';
 import { Badge, ChangeButton, FilterBox, filtered, Select } from '../ui/controls';
 import { Choice, Field, FormDialog, openDialog, reportChange } from '../ui/dialog';
 import { Card, Header, Scroller } from '../ui/layout';
 import { Await } from '../ui/states';
 import { type Column, Table } from '../ui/table';
-import { plain, readable } from './topic-settings';
 
 /** Kafka's sources. The others are defaults. */
 const SOURCES: Readonly<Record<string, string>> = {
@@ -37,13 +37,18 @@ function EditDialog({
       title={name}
       action="Save"
       submit={(field) => set(plain(name, field('value')), field('scope'))}
+      risk={(field) => riskOf(name, value, plain(name, field('value')))}
       other={
         source.startsWith('DYNAMIC')
-          ? { action: `Remove the value for ${scope}`, submit: () => set(null, scope) }
+          ? {
+              action: `Remove the value for ${scope}`,
+              submit: () => set(null, scope),
+              risk: () => riskOf(name, value, null),
+            }
           : undefined
       }
     >
-      <Field label="Value" name="value" initial={value ?? ''} isSecret={isSensitive} />
+      <Field label="Value" name="value" initial={value ?? ''} isSecret={isSensitive} hint={unitHint(name)} />
       <Choice label="Applies to" name="scope" options={['all brokers', 'this broker']} initial={scope} />
     </FormDialog>
   );
@@ -110,7 +115,7 @@ function Settings({ broker, settings, denial }: Calls['settings']['response']) {
 
 export function BrokerSettings() {
   const chosen = parameter('broker');
-  const loaded = useCall('settings', chosen === '' ? {} : { broker: Number(chosen) });
+  const loaded = useCall('settings', chosen === '' ? {} : { broker: Number(chosen) }, 5000);
   const { data } = loaded;
   // Behind a load balancer, the next request would describe another broker.
   useEffect(() => {

@@ -1,7 +1,8 @@
 import type { GroupDetail, GroupPartition } from '../../server/api';
 import { call } from '../core/api';
-import { compact, duration, integer, NONE, ranges } from '../core/format';
+import { duration, integer, NONE, ranges } from '../core/format';
 import { go, link } from '../core/router';
+import { rateText } from '../core/trend';
 import { useCall } from '../core/use-call';
 import { addressOf } from '../records/feed';
 import { Bar, Chart } from '../ui/chart';
@@ -116,19 +117,6 @@ function Partitions({ detail: { partitions, members } }: { detail: GroupDetail }
       )}
     </>
   );
-}
-
-const RATE_WINDOW_MS = 60_000;
-
-/** A large lag looks flat in the chart, however fast it changes. */
-function rateText(trend: GroupDetail['trend']): string | null {
-  const last = trend.at(-1);
-  const first = trend.find(({ atMs }) => atMs >= last!.atMs - RATE_WINDOW_MS);
-  if (first === last) return null;
-  const rate = (1000 * (last!.lag - first!.lag)) / Math.max(1, last!.atMs - first!.atMs);
-  if (rate === 0) return 'steady';
-  const amount = Math.abs(rate) < 1 ? `${compact(60 * Math.abs(rate))}/min` : `${compact(Math.abs(rate))}/s`;
-  return `${rate > 0 ? 'growing' : 'shrinking'} by ${amount}`;
 }
 
 function Details({ detail }: { detail: GroupDetail }) {

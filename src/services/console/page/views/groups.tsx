@@ -19,6 +19,9 @@ export function GroupState({ state }: { state: string }) {
 export const lagText = ({ isLagEstimate, lag }: Pick<GroupSummary, 'isLagEstimate' | 'lag'>): string =>
   `${isLagEstimate && lag !== null ? '≈ ' : ''}${integer(lag)}`;
 
+export const behindText = ({ lagMs, isLagMsPartial }: GroupSummary): string =>
+  `${lagMs && isLagMsPartial ? '≥ ' : ''}${duration(lagMs)}`;
+
 const COLUMNS: readonly Column<GroupSummary>[] = [
   { title: 'Group', sortBy: (row) => row.group, cell: (row) => <b>{row.group || '""'}</b> },
   { title: 'State', width: 168, sortBy: (row) => row.state, cell: (row) => <GroupState state={row.state} /> },
@@ -30,7 +33,7 @@ const COLUMNS: readonly Column<GroupSummary>[] = [
   }),
   numberColumn('Behind', 128, (row) => row.lagMs, {
     hint: 'The age of the oldest unread record',
-    cell: ({ lagMs, isLagMsPartial }) => `${lagMs && isLagMsPartial ? '≥ ' : ''}${duration(lagMs)}`,
+    cell: behindText,
   }),
 ];
 

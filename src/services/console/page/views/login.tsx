@@ -21,7 +21,10 @@ export function Login() {
       <form class="card form login" onSubmit={onSubmit}>
         <img src="console/icon.svg" alt="" width="36" height="36" />
         <h1>Log in to Pyralog</h1>
-        <p class="muted">Use the SASL user of a Kafka client. You get that user's permissions.</p>
+        <p class="muted">
+          This broker requires authentication. Use the SASL user of a Kafka client. You get that user's
+          permissions.
+        </p>
         <label>
           User
           <input ref={user} name="user" autocomplete="username" required />

@@ -10,6 +10,7 @@ import { Await } from '../ui/states';
 import { type Column, Table } from '../ui/table';
 import { Events, NOTABLE_KINDS } from '../ui/timeline';
 import { Addresses, Connect } from './connect';
+import { LaggingGroups } from './lagging-groups';
 import { explain, Problems, TransactionLink } from './problems';
 
 const BROKER_COLUMNS: readonly Column<BrokerSummary>[] = [
@@ -185,6 +186,7 @@ function Details({ data }: { data: Data }) {
           Data: total('logBytes', bytes),
         }}
       />
+      {data.groups > 0 && <LaggingGroups />}
       {throughput && <Throughput samples={throughput} />}
       <Card
         title="Brokers"

@@ -1,11 +1,9 @@
 /** Dialogs that register, configure and delete schemas. */
-import { useState } from 'preact/hooks';
 import type { SchemaInput } from '../../server/admin-api';
 import type { SubjectDetail } from '../../server/api';
-import { ApiError, asApiError, call } from '../core/api';
+import { ApiError, call } from '../core/api';
 import { go, link } from '../core/router';
 import { LongText } from '../ui/code';
-import { Button, type Tone } from '../ui/controls';
 import { Choice, Confirm, Field, type Fields, FormDialog, reportChange } from '../ui/dialog';
 import { Notice } from '../ui/states';
 
@@ -35,7 +33,6 @@ export function RegisterDialog({
   subject?: string;
   from?: SubjectDetail['versions'][number] | undefined;
 }) {
-  const [verdict, setVerdict] = useState<{ tone: Tone; lines: readonly string[] } | null>(null);
   const inputOf = (field: Fields): SchemaInput => ({
     subject: subject ?? field('subject').trim(),
     type: field('type') as SchemaInput['type'],
@@ -43,27 +40,22 @@ export function RegisterDialog({
     references: referencesIn(field('references')),
   });
   const submit = async (field: Fields): Promise<void> => {
-    setVerdict(null);
     const input = inputOf(field);
     const result = await call('subject/register', input);
     go(link(['schemas', input.subject], { version: result.version }));
     reportChange(`The schema is version ${result.version} of ${input.subject}, with id ${result.id}`, result);
   };
-  const check = async (): Promise<void> => {
-    const data = new FormData(document.querySelector<HTMLFormElement>('dialog form')!);
-    try {
-      const { isCompatible, messages } = await call(
-        'compatibility',
-        inputOf((name) => String(data.get(name) ?? '')),
-      );
-      setVerdict(
-        isCompatible
-          ? { tone: 'good', lines: ['It is compatible.'] }
-          : { tone: 'bad', lines: ['It is not compatible.', ...messages] },
-      );
-    } catch (error) {
-      setVerdict({ tone: 'bad', lines: [asApiError(error).message] });
-    }
+  const check = async (field: Fields) => {
+    const { isCompatible, messages } = await call('compatibility', inputOf(field));
+    return (
+      <Notice tone={isCompatible ? 'good' : 'bad'}>
+        {[isCompatible ? 'It is compatible.' : 'It is not compatible.', ...messages].map((line, at) => (
+          <p key={at}>
+            <LongText text={line} limit={400} />
+          </p>
+        ))}
+      </Notice>
+    );
   };
   const references = from?.references.map((one) => `${one.name}=${one.subject}:${one.version}`).join('\n');
   return (
@@ -72,6 +64,7 @@ export function RegisterDialog({
       title={subject === undefined ? 'Register a schema' : `New version of ${subject}`}
       action="Register"
       submit={submit}
+      other={{ action: 'Check compatibility', submit: check }}
     >
       <div class="columns">
         {subject === undefined && (
@@ -88,14 +81,7 @@ export function RegisterDialog({
       <div class="field">
         <label>
           Schema
-          <textarea
-            required
-            name="schema"
-            rows={10}
-            spellcheck={false}
-            defaultValue={from?.schema ?? ''}
-            onInput={() => setVerdict(null)}
-          />
+          <textarea required name="schema" rows={10} spellcheck={false} defaultValue={from?.schema ?? ''} />
         </label>
       </div>
       <div class="field">
@@ -110,18 +96,6 @@ export function RegisterDialog({
           />
         </label>
       </div>
-      <div>
-        <Button onClick={() => void check()}>Check compatibility</Button>
-      </div>
-      {verdict && (
-        <Notice tone={verdict.tone}>
-          {verdict.lines.map((line, at) => (
-            <p key={at}>
-              <LongText text={line} limit={400} />
-            </p>
-          ))}
-        </Notice>
-      )}
     </FormDialog>
   );
 }
@@ -129,7 +103,8 @@ export function RegisterDialog({
 export function CompatibilityDialog({
   subject,
   compatibility,
-}: Pick<SubjectDetail, 'compatibility' | 'subject'>) {
+  isInherited,
+}: Pick<SubjectDetail, 'compatibility' | 'isInherited' | 'subject'>) {
   const submit = async (field: Fields): Promise<void> => {
     const level = field('level');
     const change = await call('subject/configure', {
@@ -144,7 +119,7 @@ export function CompatibilityDialog({
         label="Level"
         name="level"
         options={[...LEVELS, 'NONE', DEFAULT_LEVEL]}
-        initial={compatibility}
+        initial={isInherited ? DEFAULT_LEVEL : compatibility}
       />
     </FormDialog>
   );

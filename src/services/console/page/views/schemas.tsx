@@ -11,14 +11,21 @@ import { Await, Empty } from '../ui/states';
 import { type Column, numberColumn } from '../ui/table';
 import { CompatibilityDialog, DeleteDialog, RegisterDialog, TYPE_NAMES } from './schema-dialogs';
 
+const Level = ({ compatibility, isInherited }: Pick<SubjectSummary, 'compatibility' | 'isInherited'>) => (
+  <Badge>
+    {compatibility}
+    {isInherited && ' (default)'}
+  </Badge>
+);
+
 const COLUMNS: readonly Column<SubjectSummary>[] = [
   { title: 'Subject', sortBy: (row) => row.subject, cell: (row) => <b>{row.subject}</b> },
   { title: 'Type', width: 120, sortBy: (row) => row.type, cell: (row) => TYPE_NAMES[row.type] },
   {
     title: 'Compatibility',
-    width: 200,
+    width: 250,
     sortBy: (row) => row.compatibility,
-    cell: (row) => <Badge>{row.compatibility}</Badge>,
+    cell: (row) => <Level {...row} />,
   },
   numberColumn('Versions', 96, (row) => row.versions),
   numberColumn('Latest', 88, (row) => row.latestVersion),
@@ -74,6 +81,19 @@ function Versions({ detail: { subject, versions, denials } }: { detail: SubjectD
   const named = (name: string) => versions.find(({ version }) => `${version}` === parameter(name));
   const shown = named('version') ?? versions.at(-1);
   if (shown === undefined) return <Empty icon="schemas" title="This subject has no versions" />;
+  const missing = ['version', 'compare'].find(
+    (name) => !['', 'none'].includes(parameter(name)) && !named(name),
+  );
+  if (missing !== undefined) {
+    return (
+      <Empty icon="schemas" title={`This subject has no version ${parameter(missing)}`}>
+        <p>It may have been deleted.</p>
+        <a class="button" href={link(['schemas', subject])}>
+          Show the latest version
+        </a>
+      </Empty>
+    );
+  }
   const base =
     parameter('compare') === 'none' ? undefined : (named('compare') ?? versions[versions.indexOf(shown) - 1]);
   const options = versions.toReversed().map(({ version }) => [`${version}`, `Version ${version}`] as const);
@@ -112,7 +132,7 @@ function Versions({ detail: { subject, versions, denials } }: { detail: SubjectD
           </ChangeButton>
         </div>
       </div>
-      <Scroller label="Schema">
+      <Scroller label="Schema" kind="page tall">
         <Card
           title={`${TYPE_NAMES[shown.type]} · schema id ${shown.id}`}
           aside={<CopyButton text={shown.schema} label="Copy the schema" />}
@@ -169,7 +189,7 @@ export function Subject({ subject }: { subject: string }) {
   return (
     <>
       <Header parent="Schemas" title={subject} actions={actions}>
-        {data && <Badge>{data.compatibility}</Badge>}
+        {data && <Level {...data} />}
       </Header>
       <Await of={loaded}>{(detail) => <Versions detail={detail} />}</Await>
     </>

@@ -43,6 +43,8 @@ export function TestBanner() {
     tests.isFrozen && 'the clock is frozen',
     Math.abs(tests.movedMs) >= 1000 &&
       `the clock is ${duration(Math.abs(tests.movedMs))} ${tests.movedMs > 0 ? 'ahead' : 'behind'}`,
+    ...tests.failedNodes.map((node) => `the disk of broker ${node} has failed, so it needs a restart`),
+    tests.isRecording && 'requests are being recorded',
     faults > 0 && `${counted(faults, 'fault')} ${faults === 1 ? 'is' : 'are'} active`,
   ].filter(Boolean);
   if (parts.length === 0) return null;
@@ -145,10 +147,24 @@ const FAULT_COLUMNS: readonly Column<TestState['faults'][number]>[] = [
   },
 ];
 
-function Time({ tests: { isFrozen } }: { tests: TestState }) {
+const ADVANCE_RISK =
+  'Records beyond their retention, and the offsets of groups that have stopped, may be deleted for good.';
+
+function Time({ tests: { isFrozen, movedMs } }: { tests: TestState }) {
   const advance = (by: string) => run(`Advanced the clock by ${by}`, 'advance', { duration: by });
+  const confirm = (by: string) => (
+    <Confirm title={`Advance the clock by ${by}`} action="Advance" run={() => advance(by)}>
+      {ADVANCE_RISK}
+    </Confirm>
+  );
   const dialog = (
-    <FormDialog title="Advance the clock" action="Advance" submit={(field) => advance(field('duration'))}>
+    <FormDialog
+      isDangerous
+      title="Advance the clock"
+      action="Advance"
+      submit={(field) => advance(field('duration'))}
+    >
+      <p>{ADVANCE_RISK}</p>
       <Field isRequired label="Duration" name="duration" placeholder="90s, 2h, 30d" />
     </FormDialog>
   );
@@ -160,7 +176,7 @@ function Time({ tests: { isFrozen } }: { tests: TestState }) {
         </p>
         <div class="row">
           {['1m', '1h', '1d', '7d'].map((by) => (
-            <ChangeButton key={by} onClick={() => advance(by).catch(reportFailure)}>
+            <ChangeButton key={by} onClick={() => openDialog(confirm(by))}>
               +{by}
             </ChangeButton>
           ))}
@@ -172,6 +188,11 @@ function Time({ tests: { isFrozen } }: { tests: TestState }) {
           >
             {isFrozen ? 'Resume' : 'Freeze'}
           </ChangeButton>
+          {(isFrozen || movedMs !== 0) && (
+            <ChangeButton onClick={onClick('The clock shows real time again', 'reset-clock')}>
+              Return to real time
+            </ChangeButton>
+          )}
         </div>
         <p class="muted">
           Advancing runs everything that becomes due: retention, compaction, session and transaction timeouts.
@@ -181,12 +202,29 @@ function Time({ tests: { isFrozen } }: { tests: TestState }) {
   );
 }
 
+function FailedNode({ node }: { node: number }) {
+  return (
+    <Notice tone="bad">
+      The disk of broker {node} has failed. Remove the fault and restart the broker, which keeps its data.{' '}
+      <ChangeButton onClick={onClick(`Restarted broker ${node}`, 'start-node', { node })}>
+        Restart broker {node}
+      </ChangeButton>
+    </Notice>
+  );
+}
+
 function Snapshots() {
-  const loaded = useCall('test', { command: 'snapshots', args: {} });
+  const loaded = useCall('test', { command: 'snapshots', args: {} }, 5000);
+  const names = loaded.data?.result.snapshots as string[] | undefined;
   const save = (
     <FormDialog
       title="Save a snapshot"
       action="Save"
+      risk={(field) =>
+        names?.includes(field('name')) === false
+          ? null
+          : `This replaces ${names ? 'the' : 'any'} snapshot ${field('name')}.`
+      }
       submit={(field) => run(`Saved ${field('name')}`, 'snapshot', { name: field('name') })}
     >
       <Field isRequired label="Name" name="name" />
@@ -221,10 +259,10 @@ function Snapshots() {
     >
       <Await of={loaded}>
         {({ result }) => {
-          const names = result.snapshots as string[];
-          if (names.length === 0)
+          const rows = result.snapshots as string[];
+          if (rows.length === 0)
             return <p class="none">A snapshot saves all data, so that each test can start from it.</p>;
-          return <Table label="Snapshots" rows={names} columns={columns} keyOf={(name) => name} />;
+          return <Table label="Snapshots" rows={rows} columns={columns} keyOf={(name) => name} />;
         }}
       </Await>
     </Card>
@@ -296,6 +334,9 @@ export function Tests() {
             </ChangeButton>
           }
         >
+          {tests.failedNodes.map((node) => (
+            <FailedNode key={node} node={node} />
+          ))}
           {tests.faults.length === 0 ? (
             <p class="none">No faults. Inject errors, delays, lost responses or a full disk.</p>
           ) : (
@@ -303,17 +344,20 @@ export function Tests() {
           )}
         </Card>
         <Snapshots />
-        <Card title="Recording">
+        <Card title="Recording" aside={tests.isRecording && <Badge tone="warning">running</Badge>}>
           <div class="form">
             <p class="muted">
               Records the requests of all clients, to read them or to send them again with pyralog test
               replay.
             </p>
             <div class="row">
-              <ChangeButton onClick={onClick('Recording requests', 'record')}>Start recording</ChangeButton>
-              <ChangeButton icon="download" onClick={() => saveRecording().catch(reportFailure)}>
-                Stop and download
-              </ChangeButton>
+              {tests.isRecording ? (
+                <ChangeButton key="stop" icon="download" onClick={() => saveRecording().catch(reportFailure)}>
+                  Stop and download
+                </ChangeButton>
+              ) : (
+                <ChangeButton onClick={onClick('Recording requests', 'record')}>Start recording</ChangeButton>
+              )}
             </div>
           </div>
         </Card>

@@ -1,27 +1,14 @@
-import { durationMs } from '../../../../text/duration';
 import type { TopicDetail } from '../../server/api';
 import { call } from '../core/api';
-import { bytes, duration, NONE } from '../core/format';
+import { NONE } from '../core/format';
 import { go, link, parameter } from '../core/router';
+import { plain, readable, riskOf, unitHint } from '../core/setting-values';
 import { Badge, ChangeButton, FilterBox, filtered } from '../ui/controls';
 import { Confirm, Field, FormDialog, openDialog, reportChange } from '../ui/dialog';
 import { Card, Scroller } from '../ui/layout';
 import { type Column, Table } from '../ui/table';
 
 type Setting = NonNullable<TopicDetail['configs']>[number];
-
-/** A duration or size in larger units, or the empty string. */
-export function readable({ name, value }: Pick<Setting, 'name' | 'value'>): string {
-  const number = Number(value);
-  if (!/\.(?:ms|bytes)$/.test(name)) return '';
-  if (number === -1 || number > Number.MAX_SAFE_INTEGER) return 'no limit';
-  if (!(number >= 1000)) return '';
-  return name.endsWith('.ms') ? duration(number) : bytes(number);
-}
-
-/** A duration such as `7d` in milliseconds; other values stay as they are. */
-export const plain = (name: string, text: string): string =>
-  name.endsWith('.ms') && /[a-z]/i.test(text) ? `${durationMs(text) ?? text}` : text;
 
 function EditDialog({
   topic,
@@ -40,15 +27,15 @@ function EditDialog({
       title={name}
       action="Save"
       submit={(field) => set(plain(name, field('value')))}
-      other={isDefault ? undefined : { action: 'Use the default', submit: () => set(null) }}
+      risk={(field) => riskOf(name, value, plain(name, field('value')))}
+      other={
+        isDefault
+          ? undefined
+          : { action: 'Use the default', submit: () => set(null), risk: () => riskOf(name, value, null) }
+      }
     >
       {documentation && <p class="muted">{documentation}</p>}
-      <Field
-        label="Value"
-        name="value"
-        initial={value ?? ''}
-        hint={name.endsWith('.ms') ? 'Milliseconds, or a duration such as 7d' : ''}
-      />
+      <Field label="Value" name="value" initial={value ?? ''} hint={unitHint(name)} />
     </FormDialog>
   );
 }

@@ -172,7 +172,7 @@ export function Topic({ topic, tab }: { topic: string; tab: string }) {
   const shown = TABS.find((each) => each.toLowerCase() === tab) ?? 'Records';
   // A topic that does not exist yet appears when its first record is written.
   const [isMissing, setMissing] = useState(false);
-  const outline = useCall('outline', { topic }, shown === 'Records' && !isMissing ? 0 : 2000);
+  const outline = useCall('outline', { topic }, 2000);
   useEffect(() => setMissing(outline.error?.code === 'not-found'), [outline.error]);
   const produce = outline.data?.isInternal === false && (
     <ChangeButton

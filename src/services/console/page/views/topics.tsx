@@ -3,6 +3,7 @@ import type { TopicSummary } from '../../server/api';
 import { ApiError, call } from '../core/api';
 import { atLeast, bytes, counted, integer, sum } from '../core/format';
 import { go, link, parameter } from '../core/router';
+import { plain } from '../core/setting-values';
 import { useCall } from '../core/use-call';
 import { Badge, ChangeButton, FilterBox, Toggle } from '../ui/controls';
 import { Field, type Fields, FormDialog, openDialog, reportChange } from '../ui/dialog';
@@ -49,7 +50,7 @@ function parseSettings(text: string): Record<string, string> {
     lines.map((line) => {
       const match = /^([^=]+)=(.*)$/.exec(line.trim());
       if (match === null) throw new ApiError('invalid', `Write each setting as name=value, not "${line}".`);
-      return [match[1]!.trim(), match[2]!.trim()];
+      return [match[1]!.trim(), plain(match[1]!.trim(), match[2]!.trim())];
     }),
   );
 }
@@ -81,7 +82,7 @@ function CreateDialog() {
             name="configs"
             rows={3}
             spellcheck={false}
-            placeholder={'cleanup.policy=compact\nretention.ms=86400000'}
+            placeholder={'cleanup.policy=compact\nretention.ms=1d'}
           />
         </label>
       </div>

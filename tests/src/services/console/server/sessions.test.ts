@@ -1,4 +1,5 @@
 // Logins, sessions, test controls, and what the console remembers between requests.
+import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { ErrorCode } from '../../../../../protocol';
 import { BrokerConnectionError, ResponseError } from '../../../../../src/client/errors';
 import { Broker } from '../../../../../src/embedded';
@@ -68,19 +69,23 @@ describe('logins', () => {
         ({ token }) => token,
         ({ message }) => message as string,
       );
-    return { logIn, machine, world, userOf: (token: string) => logins.userOf(token, services) };
+    return { logIn, machine, world, logins, userOf: (token: string) => logins.userOf(token, services) };
   }
 
   test('end after eight hours, or after a hundred later ones of their user', async () => {
-    const { logIn, machine, userOf } = await start();
+    const { logIn, logins, machine, userOf } = await start();
+    const nowMs = jest.spyOn(machine.host.monotonic, 'nowMs').mockReturnValue(0);
     const tokens = [await logIn(bob)];
     for (let count = 0; count < 101; count++) tokens.push(await logIn(alice));
-    machine.brokerTime.set(8 * 3_600_000 - 1);
+    // A test that moves the broker's clock ends no login.
+    machine.brokerTime.set(24 * 3_600_000);
+    nowMs.mockReturnValue(8 * 3_600_000 - 1);
     expect(tokens.slice(0, 3).map(userOf)).toEqual(['bob', null, 'alice']);
-    machine.brokerTime.set(1);
+    nowMs.mockReturnValue(8 * 3_600_000);
     expect(userOf(tokens[0]!)).toBeNull();
+    expect(logins.reasonOf(tokens[0]!, Number.parseInt(tokens[0]!, 10))).toContain('expired after 8 hours');
     await logIn(bob);
-    machine.brokerTime.set(-1);
+    nowMs.mockReturnValue(0);
     expect(tokens.slice(0, 3).map(userOf)).toEqual([null, null, null]);
   });
 
@@ -254,6 +259,41 @@ describe('a broker with logins and test controls', () => {
     );
   });
 
+  test('explains an injected error as such, and counts no rejected record as written', async () => {
+    const kafka = new Kafka({
+      clientId: 'app',
+      brokers: [broker.bootstrapServers],
+      sasl: { mechanism: 'plain', username: bob.user, password: bob.password },
+      logLevel: logLevel.NOTHING,
+    });
+    const producer = kafka.producer({
+      retry: { retries: 0 },
+      createPartitioner: Partitioners.DefaultPartitioner,
+    });
+    const send = (value: string) => producer.send({ topic: 't', messages: [{ value }] });
+    await producer.connect();
+    try {
+      await expect(send('x'.repeat(2_000_000))).rejects.toThrow('larger than');
+      const { clients } = await root.call('clients', {});
+      expect(clients.find(({ clientId }) => clientId === 'app')!.writes).toMatchObject([{ bytes: 0 }]);
+      await broker.test.fault({ api: 'Produce', error: 'TOPIC_AUTHORIZATION_FAILED', times: 1 });
+      await expect(send('x')).rejects.toThrow('Not authorized');
+      expect((await root.call('overview', {})).problems.map(({ details }) => details.cause)).toContain(
+        'A test has injected this error as a fault.',
+      );
+    } finally {
+      await producer.disconnect();
+    }
+  });
+
+  test('makes a change once if its request is repeated', async () => {
+    const send = () => root.send('/console/api/topic/create', { topic: 'once' }, { 'x-pyralog-change': '1' });
+    expect((await send()).status).toBe(200);
+    await root.call('topic/delete', { topic: 'once' });
+    expect((await send()).status).toBe(503);
+    await expect(root.call('outline', { topic: 'once' })).rejects.toThrow('not-found');
+  });
+
   test('shows how far a test has moved the clock, and rejects an unknown control', async () => {
     const movedHours = async () =>
       Math.round((await root.call('session', {})).testEffects!.movedMs / 3_600_000);
@@ -264,5 +304,8 @@ describe('a broker with logins and test controls', () => {
       (await movedHours()) - before,
       (await root.send('/console/api/test', { command: 'none' })).status,
     ]).toEqual([true, 2, 400]);
+    await root.call('test', { command: 'reset-clock', args: {} });
+    expect(await movedHours()).toBe(0);
+    expect((await root.call('outline', { topic: 't' })).partitionCount).toBe(1);
   });
 });

@@ -122,6 +122,7 @@ export class SimulatedConsole {
         request: 'test',
       }),
       principal: `User:${user}`,
+      address: caller.clientAddress,
       hostName: 'localhost',
       samples: this.#samples,
       nowMs: host.brokerTime.nowMs(),

@@ -1,0 +1,62 @@
+/** The values of topic and broker settings, as people type and read them. */
+import { durationMs } from '../../../../text/duration';
+import { ApiError } from './failure';
+import { bytes, duration } from './format';
+
+const isDuration = (name: string): boolean => name.endsWith('.ms');
+const isSize = (name: string): boolean => /\.bytes(?:\.|$)|byte_rate$/.test(name);
+
+/** A duration or size in larger units, or the empty string. */
+export function readable({ name, value }: { name: string; value: string | null }): string {
+  const number = Number(value);
+  if (!/\.(?:ms|bytes)$/.test(name)) return '';
+  if (number === -1 || number > Number.MAX_SAFE_INTEGER) return 'no limit';
+  if (!(number >= 1000)) return '';
+  return isDuration(name) ? duration(number) : bytes(number);
+}
+
+export function unitHint(name: string): string {
+  if (isDuration(name)) return 'Milliseconds, or a duration such as 7d';
+  return isSize(name) ? 'Bytes, or a size such as 500MB or 1GiB' : '';
+}
+
+function sizeBytes(text: string): number | null {
+  const [, count, prefix, binary] = /^(\d+(?:\.\d+)?)\s*(?:([kmgt])(i)?)?b$/i.exec(text.trim()) ?? [];
+  if (count === undefined) return null;
+  const power = prefix === undefined ? 0 : 1 + 'kmgt'.indexOf(prefix.toLowerCase());
+  return Math.round(Number(count) * (binary === undefined ? 1000 : 1024) ** power);
+}
+
+/** A duration such as `7d` in milliseconds, and a size such as `1GiB` in bytes. Other values stay as they are. */
+export function plain(name: string, text: string): string {
+  if (unitHint(name) === '' || !/[a-z]/i.test(text)) return text;
+  const number = isDuration(name) ? durationMs(text) : sizeBytes(text);
+  if (number !== null) return `${number}`;
+  // A word, such as `auto`, is for the broker to judge.
+  if (!/\d/.test(text)) return text;
+  throw new ApiError('invalid', `${name}: cannot read "${text}". Expected: ${unitHint(name)}.`);
+}
+
+const LIMIT_OF_DATA = /(?:^|\.)retention\.(?:ms|minutes|hours|bytes)$/;
+const OF_ACCESS = /^(?:max\.connection|(?:advertised\.)?listeners?\b|ssl\.|sasl\.|principal\.|console\.)/;
+
+/**
+ * The question to ask before a change that may delete records or lock clients out; null for other changes.
+ *
+ * @param after  null for the default, which the page does not know.
+ */
+export function riskOf(name: string, before: string | null, after: string | null): string | null {
+  if (after === before) return null;
+  if (OF_ACCESS.test(name)) return 'A wrong value can lock out all clients, and this console too.';
+  if (LIMIT_OF_DATA.test(name)) {
+    const limitOf = (value: string | null): number =>
+      value === null || Number(value) < 0 ? Infinity : Number(value);
+    if (after !== null && limitOf(after) >= limitOf(before)) return null;
+    const limit = after === null ? 'the default limit' : readable({ name, value: after }) || after;
+    return `Data beyond ${limit} will be deleted for good.`;
+  }
+  if (!name.endsWith('cleanup.policy')) return null;
+  const adds = (policy: string): boolean => (after ?? policy).includes(policy) && !before?.includes(policy);
+  if (adds('delete')) return 'Records beyond the retention limits may be deleted for good.';
+  return adds('compact') ? 'All but the last record of each key may be deleted for good.' : null;
+}
