@@ -136,10 +136,12 @@ export const adminCases: readonly Case[] = [
       await tab.visit('settings?q=log.retention');
       await tab.click('Edit log.retention.ms');
       await tab.enter('Value', '2d');
+      await tab.click('Continue');
       await tab.sees(tab.rows('Configured'), 'log.retention.ms 172800000 2 d all brokers');
       await tab.inspect('settings');
       await tab.click('Edit log.retention.ms');
       await tab.click('Remove the value for all brokers');
+      await tab.click('Continue');
       await tab.sees(tab.rows('Defaults'), 'log.retention.ms');
       const mirror = ['mirror', 'start', 'old', '--source', source.address, '--topics', 'inventory'];
       await runOk(process.execPath, ['dist/pyralog.js', ...mirror, '-b', broker.address]);

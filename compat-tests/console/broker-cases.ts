@@ -109,6 +109,7 @@ export const brokerCases: readonly Case[] = [
       const broker = await startBroker([{ topic: 'kept', value: 'saved' }], ['--test-controls']);
       const tab = await open(broker.url);
       await tab.visit('tests');
+      await tab.sees('main', 'A snapshot saves all data');
       await tab.click('Save snapshot');
       await tab.enter('Name', 'one');
       await tab.sees(tab.rows('Snapshots'), 'one');
@@ -119,6 +120,7 @@ export const brokerCases: readonly Case[] = [
       await tab.sees(tab.rows(), /later.*saved/);
       await tab.visit('tests');
       await tab.click('+1h');
+      await tab.click('Advance');
       await tab.sees('.toast', 'pyralog test advance 1h');
       await tab.click('Inject fault');
       await tab.enter('APIs', 'Produce');

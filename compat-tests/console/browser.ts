@@ -1,4 +1,4 @@
-/** Headless Chromium on the console of a broker process. */
+/** A headless browser on the console of a broker process. */
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,11 +8,15 @@ import { Kafka, logLevel } from 'kafkajs';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { type BrokerProcess, startBrokerProcess } from '../../tests/support/broker-process';
 import { WAIT_TIMEOUT_MS, waitUntil } from '../../tests/support/wait';
+import { launchFirefox, takeDownload } from './firefox';
 
 /** A name of this machine that browsers do not treat as local. */
 export const PROXY_HOST = 'kafka.example.com';
 
+const isFirefox = process.env.FIREFOX !== undefined;
+
 export function launchBrowser(): Promise<Browser> {
+  if (isFirefox) return launchFirefox(process.env.FIREFOX!, PROXY_HOST, downloads);
   const paths = ['/usr/bin/google-chrome', '/usr/bin/chromium', '/usr/bin/chromium-browser'];
   const executablePath = process.env.CHROMIUM ?? paths.find((path) => existsSync(path));
   if (executablePath === undefined) throw new Error('Install Chromium, or set CHROMIUM to its path.');
@@ -41,6 +45,8 @@ export function temporaryFolder(): string {
   folders.push(mkdtempSync(join(tmpdir(), 'pyralog-console-')));
   return folders.at(-1)!;
 }
+
+const downloads = temporaryFolder();
 
 /** @param args  Flags of `pyralog start`. Ports are free ones unless they name others. */
 export async function startBroker(
@@ -98,6 +104,12 @@ export class Tab {
     return tab;
   }
 
+  /** Call before the first visit. Firefox cannot emulate the system's preference, so it gets the console's own setting. */
+  async prefer(colorScheme: 'light' | 'dark'): Promise<void> {
+    if (isFirefox) await this.page.addInitScript(`localStorage.setItem('pyralog.theme', '${colorScheme}')`);
+    else await this.page.emulateMedia({ colorScheme });
+  }
+
   /** @param path  What follows `#/`. */
   async visit(path: string): Promise<void> {
     await this.page.goto(`${this.url}#/${path}`);
@@ -109,6 +121,18 @@ export class Tab {
 
   click(name: string): Promise<void> {
     return this.page.getByRole('button', { name, exact: true }).last().click();
+  }
+
+  /** Clicks the button whose name contains `button`, and returns the file that the browser saves. */
+  async download(button: string): Promise<{ name: string; path: string }> {
+    const click = () => this.page.getByRole('button', { name: button }).last().click();
+    if (isFirefox) {
+      const path = join(temporaryFolder(), 'download');
+      await click();
+      return { name: await takeDownload(downloads, path), path };
+    }
+    const [file] = await Promise.all([this.page.waitForEvent('download'), click()]);
+    return { name: file.suggestedFilename(), path: await file.path() };
   }
 
   /** Closes a dialog that has been edited. */

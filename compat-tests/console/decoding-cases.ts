@@ -13,11 +13,8 @@ const PRICE = { field: 'price', name: 'org.apache.kafka.connect.data.Decimal', p
 const WRAPPED = { schema: { fields: [PRICE] }, payload: { price: 'BFY=', lines: [{ sku: 'A7' }] } };
 
 async function download(tab: Tab, button: string): Promise<[name: string, content: string]> {
-  const [file] = await Promise.all([
-    tab.page.waitForEvent('download'),
-    tab.page.getByRole('button', { name: button }).last().click(),
-  ]);
-  return [file.suggestedFilename(), readFileSync(await file.path(), 'utf8')];
+  const { name, path } = await tab.download(button);
+  return [name, readFileSync(path, 'utf8')];
 }
 
 async function drag(tab: Tab, selector: string, distance: number): Promise<number> {

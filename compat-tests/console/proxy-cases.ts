@@ -84,6 +84,48 @@ export const proxyCases: readonly Case[] = [
     }),
   ),
   {
+    name: 'nginx: a user of a TLS listener logs in over HTTPS, and an error page of the proxy is no outcome',
+    isSlow: true,
+    programs: ['nginx'],
+    async run({ open }) {
+      const broker = await startBroker(
+        [{ topic: 't' }],
+        overrides(
+          ...SETTINGS,
+          'listeners=SASL_SSL://127.0.0.1:0',
+          'ssl.keystore.type=PEM',
+          `ssl.keystore.location=${certificatePath('broker')}`,
+          'sasl.enabled.mechanisms=PLAIN',
+          'listener.name.sasl_ssl.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="a";',
+        ),
+      );
+      await withNginx(
+        [portOf(broker.url)],
+        (config) => config,
+        async (origin) => {
+          const tab = await open(`${origin}/kafka/`);
+          await tab.visit('topics');
+          assert.equal(await tab.page.evaluate('location.protocol'), 'https:');
+          await tab.fill('User', 'ann');
+          await tab.enter('Password', 'a');
+          await tab.sees('.about', 'User:ann');
+          await produces(tab);
+          await tab.sees('.toast', '--tls --sasl ann');
+          await tab.visit('topics');
+          await tab.click('Create topic');
+          await broker.process.kill();
+          await tab.enter('Name', 'u');
+          await tab.sees(
+            'dialog [role=alert]',
+            'A proxy responded with HTTP status 502',
+            'may have been made',
+          );
+          await tab.sees('main', 'may be out of date');
+        },
+      );
+    },
+  },
+  {
     name: 'nginx: a page whose address lacks the final slash says so',
     isSlow: true,
     programs: ['nginx'],

@@ -280,8 +280,7 @@ export const recordCases: readonly Case[] = [
       await tab.click('Send');
       await tab.sees('.toast', 'Wrote offset 1');
       await tab.click('Download records');
-      const [download] = await Promise.all([tab.page.waitForEvent('download'), tab.click('Download')]);
-      const file = await download.path();
+      const { path: file } = await tab.download('Download');
       const saved = readFileSync(file, 'utf8')
         .trimEnd()
         .split('\n')

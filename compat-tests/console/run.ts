@@ -1,6 +1,7 @@
 /**
  * The console in headless Chromium, against broker processes. `--only` runs the cases whose titles contain one of the
- * words, and `--quick` leaves out the slow ones. CHROMIUM names the browser, if it is not in /usr/bin. SCREENSHOTS names a
+ * words, and `--quick` leaves out the slow ones. CHROMIUM names the browser, if it is not in /usr/bin. With FIREFOX,
+ * the path of an ordinary Firefox, the cases run there. SCREENSHOTS names a
  * folder for pictures of the screens that need more than the shop of screenshots.ts.
  */
 import assert from 'node:assert/strict';
@@ -13,11 +14,13 @@ import { adminCases } from './admin-cases';
 import { brokerCases } from './broker-cases';
 import { type ConsoleBroker, launchBrowser, Tab } from './browser';
 import { cdcCases } from './cdc-cases';
+import { clusterCases } from './cluster-cases';
 import { connectionCases } from './connection-cases';
 import { connectorCases } from './connector-cases';
 import { decodingCases } from './decoding-cases';
 import { proxyCases } from './proxy-cases';
 import { recordCases } from './record-cases';
+import { safetyCases } from './safety-cases';
 import { screenCases } from './screen-cases';
 import { startClients, startShop } from './shop';
 import { writeCases } from './write-cases';
@@ -41,6 +44,8 @@ async function main(): Promise<void> {
     ...writeCases,
     ...adminCases,
     ...connectionCases,
+    ...safetyCases,
+    ...clusterCases,
     ...proxyCases,
     ...cdcCases,
     ...connectorCases,

@@ -57,7 +57,7 @@ function accessibility(
     isSlow: screens.length > 1,
     async run({ shop }) {
       const { tab } = await shop();
-      await tab.page.emulateMedia({ colorScheme });
+      await tab.prefer(colorScheme);
       await tab.page.setViewportSize({ width, height: 700 });
       const failures: string[] = [];
       const audit = () => tab.audit().catch((error: Error) => failures.push(error.message));
@@ -107,6 +107,7 @@ export const screenCases: readonly Case[] = [
       await tab.visit('topics/fresh/settings');
       await tab.click('Edit retention.ms');
       await tab.enter('Value', '2h');
+      await tab.click('Continue');
       await tab.sees(tab.rows('Set for this topic'), 'retention.ms 7200000 2 h');
       await tab.visit('topics/fresh/partitions');
       await tab.click('Add partitions');
@@ -270,12 +271,11 @@ export const screenCases: readonly Case[] = [
     async run({ shop }) {
       const { tab } = await shop();
       await tab.visit('topics/table/settings');
-      await tab.click('Empty topic');
-      await tab.enter('Type its name to confirm', 'table');
-      await tab.sees('dialog [role=alert]', 'cleanup.policy must include delete');
-      await tab.click('Cancel');
+      await tab.page.getByRole('button', { name: 'Empty topic' }).click({ force: true });
+      await tab.sees('.toast', 'cleanup.policy must include delete');
       await tab.click('Edit cleanup.policy');
       await tab.enter('Value', 'compact,delete');
+      await tab.click('Continue');
       await tab.sees(tab.rows('Set for this topic'), 'compact,delete');
       await tab.click('Empty topic');
       await tab.enter('Type its name to confirm', 'table');

@@ -324,10 +324,8 @@ const filterCases: readonly Case[] = [
       await tab.click('Download records');
       await tab.fill('From', '16:00');
       await tab.fill('Up to', '@2026-05-01 19:30');
-      const [download] = await Promise.all([tab.page.waitForEvent('download'), tab.click('Download')]);
-      const saved = readFileSync(await download.path(), 'utf8')
-        .trimEnd()
-        .split('\n');
+      const download = await tab.download('Download');
+      const saved = readFileSync(download.path, 'utf8').trimEnd().split('\n');
       assert.deepEqual(
         saved.map((line) => JSON.parse(line).offset),
         [2, 3, 4, 5, 12, 13, 14, 15, 22, 23, 24, 25],
