@@ -1,4 +1,5 @@
 /** Keeps the replicas and coordinators of this broker in line with the metadata image. */
+
 import type { BrokerConfig } from '../config/broker-config';
 import { type TopicConfig, topicConfigResolver } from '../config/topic-config';
 import type { Host } from '../host/host';
@@ -14,6 +15,7 @@ import type { Assignment } from '../partition/context';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
 import { ANY_INCARNATION } from '../partition/raft/target';
 import type { PartitionReplica } from '../partition/replica/partition';
+import { about } from '../telemetry/about';
 import type { PartitionTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
 import type { Coordinators } from './coordinators';
@@ -283,7 +285,9 @@ export class HostedTopics {
     const name = `${topic.name}-${index}`;
     const isVacant = strays.vacate({ topicId: topic.id, partition: index }, (error) => {
       if (error === null) return this.#open(topic.id, index, opened);
-      logger.error(`${name} is not served: a stray log in its place cannot be moved: ${error.message}`);
+      about(logger, { topic: topic.name }).error(
+        `${name} is not served: a stray log in its place cannot be moved: ${error.message}`,
+      );
       opened();
     });
     if (!isVacant) return;
@@ -298,7 +302,7 @@ export class HostedTopics {
       // The replica may have been deleted or replaced meanwhile: then the error does not matter.
       const now = image().topicsById.get(topic.id)?.partitions[index];
       if (error !== null && this.#isLocal(now) && now.epochFloor === partition.epochFloor)
-        logger.error(`${name} is not served: ${error.message}`);
+        about(logger, { topic: topic.name }).error(`${name} is not served: ${error.message}`);
       opened();
     });
     this.#retarget(topic, partition);
@@ -308,7 +312,7 @@ export class HostedTopics {
       originOf(partition).join() === String(this.#options.config.nodeId) &&
       replica?.membership.node?.lastIndex === 0
     ) {
-      logger.warn(
+      about(logger, { topic: topic.name }).warn(
         `${name} has no leader: its only replica was on an earlier disk of this broker. Start the broker on that disk. Only if the disk is lost for good, give up all records of the partition with: pyralog cluster abandon ${topic.name} --partitions ${index}`,
       );
     }

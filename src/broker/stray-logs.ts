@@ -2,6 +2,7 @@
  * The logs of this broker that the metadata does not assign to it. They stay in the store, closed, until
  * `pyralog stray` restores or drops them.
  */
+
 import type { LogKey, LogStore, StoredLog } from '../../storage';
 import type { Host } from '../host/host';
 import type { LeaderTable } from '../metadata/leaders';
@@ -18,6 +19,7 @@ import {
 } from '../metadata/strays';
 import { randomUuid } from '../metadata/topic-id';
 import { copyLog } from '../partition/copies/local-copy';
+import { about } from '../telemetry/about';
 import type { Logger } from '../telemetry/logger';
 
 export interface StrayLogsOptions {
@@ -151,7 +153,7 @@ export class StrayLogs {
     const { endOffset, hardState, key, sizeBytes, startOffset } = log;
     const name = markedName(hardState);
     const origin = name === '' ? 'of a topic that the metadata does not know' : `of ${name}-${key.partition}`;
-    this.#options.logger.warn(
+    about(this.#options.logger, name ? { topic: name } : {}).warn(
       `The stray log ${idOf(log)} ${origin} is set aside and not served: offsets ${startOffset} to ${endOffset - 1}, ${sizeBytes} bytes. Restore it with pyralog stray. Drop it only if nobody needs its records, because it may be their last copy`,
     );
   }

@@ -5,12 +5,14 @@
  * One conversion runs at a time, in short steps, so only one batch is decompressed. Produced batches count towards
  * `max.request.memory.bytes` until the response is sent.
  */
+
 import { ErrorCode, type ProduceRequest } from '../../protocol';
 import { CompressionError, HEADER_SIZE_BYTES, type Step, sizeBytesOf } from '../../protocol/batch';
 import type { MemoryBudget, MemoryTable } from '../config/memory-limits';
 import type { Host } from '../host/host';
 import { validationOf } from '../partition/settings';
 import type { FetchOutcome, FetchRequest, Partition } from '../partition/types';
+import { about } from '../telemetry/about';
 import type { Logger } from '../telemetry/logger';
 import { downConvert } from './down-convert';
 import { MAGIC_AT } from './message-set';
@@ -185,7 +187,7 @@ export class RecordConverter {
   #notConverted({ index, topicName }: Partition, offset: number, error: unknown): FetchOutcome {
     const isTooLarge = error instanceof CompressionError && error.code === 'TOO_LARGE';
     const limit = isTooLarge ? ', the limit of the broker is max.decompressed.batch.bytes' : '';
-    this.#logger.warn(
+    about(this.#logger, { topic: topicName }).warn(
       { error: `${error instanceof Error ? error.message : error}${limit}` },
       `Could not convert offset ${offset} of ${topicName}-${index} to an old record format`,
     );

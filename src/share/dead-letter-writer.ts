@@ -3,11 +3,13 @@
  * later is retried without a limit. If the settings or the topic rule a dead letter out, that is logged and the record is
  * archived without it, as in Kafka.
  */
+
 import { ErrorCode, errorName } from '../../protocol';
 import type { Host, Timer } from '../host/host';
 import { SHARE_VERSION, SHARE_VERSION_LEVEL, supportsDeadLetters } from '../metadata/features';
 import type { CreatableTopic } from '../metadata/types';
 import type { Partition } from '../partition/types';
+import { about } from '../telemetry/about';
 import type { Logger } from '../telemetry/logger';
 import { BATCH_SIZE_BYTES, buildLetters, type Letters, recordsFrom } from './dead-letter-batch';
 import { type DeadLetterPartition, destinationOf, newDeadLetterTopic } from './dead-letter-topic';
@@ -92,7 +94,7 @@ class Job {
     this.#logged.add(problem);
     const { index, topicName } = this.#log;
     const offsets = `offsets ${this.#offset} to ${this.#records.at(-1)!.lastOffset}`;
-    this.#options.logger[level](
+    about(this.#options.logger, { group: this.#groupId, topic: topicName })[level](
       `Share group ${JSON.stringify(this.#groupId)}, ${topicName}-${index}, ${offsets}: ${problem}`,
     );
   }
@@ -218,7 +220,7 @@ export class DeadLetterWriter {
     if (this.#hasWarnedOfLevel || supportsDeadLetters(this.#options.image().features)) return;
     if (deadLetterTopicOf(this.#options, groupId) === '') return;
     this.#hasWarnedOfLevel = true;
-    this.#options.logger.warn(
+    about(this.#options.logger, { group: groupId }).warn(
       `Share group ${JSON.stringify(groupId)} has a dead-letter topic, but nothing is written to it until ${SHARE_VERSION} is ${SHARE_VERSION_LEVEL}: run pyralog cluster upgrade`,
     );
   }

@@ -20,6 +20,7 @@ import { isCordoned } from '../../metadata/cordoned';
 import { isMoving, targetOf } from '../../metadata/transitions';
 import type { Metadata, Reassignment } from '../../metadata/types';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
+import { about } from '../../telemetry/about';
 import type { Logger } from '../../telemetry/logger';
 import type { FreeSpace } from './free-space';
 import { type Factors, MissingReplicas } from './missing-replicas';
@@ -225,8 +226,8 @@ export class Balancer {
       for (const [at, { errorCode, errorMessage }] of results.entries()) {
         const { partition, replicas } = moves[at]!;
         const way = `${partition.name}-${partition.index} from brokers ${partition.replicas.join()} to ${replicas.join()}`;
-        if (errorCode === ErrorCode.NONE) logger.info(`Moving ${way}`);
-        else logger.warn(`Could not move ${way}: ${errorMessage}`);
+        if (errorCode === ErrorCode.NONE) about(logger, { topic: partition.name }).info(`Moving ${way}`);
+        else about(logger, { topic: partition.name }).warn(`Could not move ${way}: ${errorMessage}`);
       }
       this.#begun.push(...requested);
       this.#wait(results.some(({ errorCode }) => errorCode === ErrorCode.NONE));
@@ -246,7 +247,7 @@ export class Balancer {
       : [];
     if (move !== undefined && !this.#isDrainBlocked) {
       const { index, name, sizeBytes } = move.partition;
-      this.#options.logger.warn(
+      about(this.#options.logger, { topic: name }).warn(
         `${name}-${index} cannot be moved off its broker: no other has room for ${sizeBytes} bytes`,
       );
     }

@@ -1,7 +1,9 @@
 /** Writes the markers of a decided transaction, retrying until every partition has one. */
+
 import { ErrorCode, type WriteTxnMarkersRequest } from '../../../protocol';
 import type { MonotonicClock, Timer } from '../../host/host';
 import type { RespondWhen } from '../../replicated/machine';
+import { about } from '../../telemetry/about';
 import type { Logger } from '../../telemetry/logger';
 import type { TransactionBrokers } from './brokers';
 import { eachPartition, type Transaction } from './transaction';
@@ -129,7 +131,7 @@ export class Markers {
     if (this.#isFencingTold) return;
     this.#isFencingTold = true;
     const { transactionalId } = this.#transaction;
-    this.#context.logger.warn(
+    about(this.#context.logger, { topic, transaction: transactionalId }).warn(
       `${topic}-${partition} knows a newer coordinator of transactional id ${JSON.stringify(transactionalId)}`,
     );
   }

@@ -4,11 +4,13 @@
  * rest is replicated as usual. Or its own log is damaged: then it gets the whole log, because it may have
  * acknowledged any entry of it.
  */
+
 import { type ReplicaId, sameReplica } from '../../../raft';
 import type { LogEntry, StoredLog } from '../../../storage';
 import { withoutRecursion } from '../../base/without-recursion';
 import type { Peers } from '../../cluster/types';
 import type { Host } from '../../host/host';
+import { about } from '../../telemetry/about';
 import type { Logger } from '../../telemetry/logger';
 import type { Pace, ReplicaFitness } from '../context';
 import { savedStateOf } from '../log/saved-state';
@@ -31,6 +33,7 @@ const COMPACTION_POLL_MS = 50;
 export interface CopiedReplica {
   /** `topic-index`, for messages. */
   readonly name: string;
+  readonly topicName: string;
   readonly log: StoredLog;
   readonly membership: RaftMembership;
   /** Next offset after the last entry, committed or not. */
@@ -196,7 +199,7 @@ export class RebuildSource {
       isDamaged: membership.damage !== null,
     };
     request({ ...head, step: 'begin', beginning, outline }, undefined, [], () => {
-      this.#logger.info(
+      about(this.#logger, { topic: replica.topicName }).info(
         `${replica.name} is rebuilt on node ${to.nodeId}, from offset ${beginning.offset} to ${edge.nextOffset}`,
       );
       add(beginning.index);

@@ -2,6 +2,7 @@
  * The follower's side of a rebuild (`rebuild-source.ts`). The copy is kept beside the log until it is complete. If the disk
  * has no room for both, the log is dropped first (`dropped-log.ts`), and then repaired like a damaged one.
  */
+
 import type { LogPosition } from '../../../raft';
 import type {
   AwaitedState,
@@ -16,6 +17,7 @@ import type {
 import { type Codec, peerCall } from '../../cluster/peer-message';
 import type { PeerIdentity } from '../../cluster/types';
 import type { Host, Timer } from '../../host/host';
+import { about } from '../../telemetry/about';
 import type { Logger } from '../../telemetry/logger';
 import { decodeSavedState } from '../log/saved-state';
 import type { RaftMembership } from '../raft/membership';
@@ -62,6 +64,7 @@ const SWEEP_INTERVAL_MS = 1_000;
 export interface RebuiltReplica {
   /** `topic-index`, for messages. */
   readonly name: string;
+  readonly topicName: string;
   readonly isBeingCopied: boolean;
   readonly log: StoredLog;
   readonly membership: RaftMembership;
@@ -137,7 +140,9 @@ export class RebuildTarget {
     const edge = { ...step.edge, state, awaitedState: copy.awaited };
     const problem = problemOfStates(edge, step.term);
     if (problem !== null) {
-      this.#options.logger.warn(`${replica.name} rejects the copy from its leader: ${problem}`);
+      about(this.#options.logger, { topic: replica.topicName }).warn(
+        `${replica.name} rejects the copy from its leader: ${problem}`,
+      );
       this.forget(replica);
       return reply(false);
     }
@@ -195,7 +200,7 @@ export class RebuildTarget {
     const count = this.#rejections.get(replica) ?? 0;
     this.#rejections.set(replica, count + 1);
     if (count === QUIET_REJECTIONS)
-      this.#options.logger.warn(
+      about(this.#options.logger, { topic: replica.topicName }).warn(
         `${replica.name} waits for disk space: the copy from its leader needs ${Math.ceil(neededBytes)} bytes, and ${Math.max(0, roomBytes)} are available`,
       );
     reply(false);

@@ -3,9 +3,11 @@
  * elected leader's history wins: the log here is set aside, and then repaired like a damaged one. While there is no
  * leader, neither history has won, and the replica rejoins with its own.
  */
+
 import type { LogKey } from '../../../storage';
 import type { Peers } from '../../cluster/types';
 import type { MonotonicClock, Timer } from '../../host/host';
+import { about } from '../../telemetry/about';
 import type { Logger } from '../../telemetry/logger';
 import { isDamage } from '../errors';
 import type { PartitionReplica } from '../replica/partition';
@@ -85,7 +87,7 @@ export class FencedReplicas {
     }
     if (replica.membership.awaitsRepair || clock.nowMs() < this.#fenced.get(replica)!) return false;
     if (leaders.every(({ voterIds = [] }) => keeper.mayReplace(replica, voterIds))) return true;
-    logger.error(
+    about(logger, { topic: replica.topicName }).error(
       `${replica.name} is fenced until an operator chooses between this copy and that of its only voter: see docs/operate/restored-disks.md`,
     );
     this.#fenced.set(replica, clock.nowMs() + RETRY_MS);
@@ -100,7 +102,10 @@ export class FencedReplicas {
     keeper.setAside(replica, (error) => {
       replica.onCopyEnded();
       if (!this.#isFenced(replica)) return this.#setAside(others);
-      if (error !== null) logger.error(`${replica.name} cannot be set aside: ${error.message}`);
+      if (error !== null)
+        about(logger, { topic: replica.topicName }).error(
+          `${replica.name} cannot be set aside: ${error.message}`,
+        );
       const nodeIds = Array.from(peers.peers(), ({ identity }) => identity.nodeId);
       // A damaged log can never be copied, and would be replaced in any case.
       if (error === null || isDamage(error) || replica.isQuarantined) replica.requestLeaderHistory(nodeIds);

@@ -1,7 +1,9 @@
 /** The unclean election of a partition that has a surviving copy, on an operator's request. */
+
 import type { LogKey } from '../../../storage';
 import { json, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
+import { about } from '../../telemetry/about';
 import type { Logger } from '../../telemetry/logger';
 import type { PartitionReplica } from '../replica/partition';
 import { requestCopyStates } from './copy-states';
@@ -68,7 +70,9 @@ export class Promotions {
     const decide = (others: readonly Copy[]): void => {
       if (find(key) !== replica || !continueFromOwnCopy(replica, peers.self, others, [])) return done(null);
       const message = `${replica.name} continues from the copy on broker ${peers.self.nodeId}, at offset ${replica.log.endOffset}`;
-      logger.warn(`${message}, after an unclean election. Records that only the lost disks had are lost`);
+      about(logger, { topic: replica.topicName }).warn(
+        `${message}, after an unclean election. Records that only the lost disks had are lost`,
+      );
       replica.membership.whenReady((error) =>
         done(error === null ? { isPromoted: true, message } : failed(error.message)),
       );

@@ -4,11 +4,13 @@
  * the lost nodes. If such a partition cannot elect a leader, its most complete surviving copy continues alone.
  * Two surviving replicas must both have run first, because the recovered metadata may not know which one is ahead.
  */
+
 import { type LogPosition, type ReplicaId, sameReplica } from '../../../raft';
 import type { LogKey } from '../../../storage';
 import { inOrder } from '../../base/in-order';
 import type { Peers } from '../../cluster/types';
 import type { MonotonicClock, Timer } from '../../host/host';
+import { about } from '../../telemetry/about';
 import type { Logger } from '../../telemetry/logger';
 import type { RaftNode } from '../context';
 import { isBefore } from '../raft/positions';
@@ -84,7 +86,7 @@ export class RecoveryElections {
     this.#waiting.set(replica, lost);
     if (!continueFromOwnCopy(replica, peers.self, responses, lost)) return;
     this.#waiting.delete(replica);
-    logger.warn(
+    about(logger, { topic: replica.topicName }).warn(
       `${replica.name} has no majority after the recovery, and continues from the most complete copy, which ends here at offset ${replica.log.endOffset}. Records that only nodes ${lost.join(', ')} had are lost`,
     );
   }

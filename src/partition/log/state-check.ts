@@ -1,6 +1,8 @@
 /** Checks a saved state that an earlier release wrote, once, and repairs it: see `transaction-repair.ts`. */
+
 import { DiskError, EntryKind, type StoredLog } from '../../../storage';
 import type { Host } from '../../host/host';
+import { about } from '../../telemetry/about';
 import type { Logger } from '../../telemetry/logger';
 import { noPeers, type ReplicaPeers } from '../context';
 import { isConsistent, TransactionRepair } from '../producers/transaction-repair';
@@ -22,6 +24,7 @@ interface CheckContext {
 
 interface CheckedReplica {
   readonly name: string;
+  readonly topicName: string;
   readonly log: StoredLog;
   readonly membership: { readonly isAlone: boolean };
 }
@@ -48,7 +51,7 @@ function mayHaveCompactedTransactions(log: StoredLog, { producers }: SavedState)
  */
 export function checkSavedState(
   context: CheckContext,
-  { log, membership, name }: CheckedReplica,
+  { log, membership, name, topicName }: CheckedReplica,
   done: (error: Error | null) => void,
 ): void {
   const { logger } = context;
@@ -68,13 +71,13 @@ export function checkSavedState(
     return done(null);
   }
   if (sizeBytes >= ANNOUNCED_SIZE_BYTES_MIN)
-    logger.info(
+    about(logger, { topic: topicName }).info(
       `${name} is offline here while its ${sizeBytes} bytes are scanned once, to check the transactions from an earlier release`,
     );
   const repair = new TransactionRepair(stored, highWatermark);
   scan(context, log, saved.index, repair, (error) => {
     if (error instanceof DiskError && isPlausible && membership.isAlone) {
-      logger.error(
+      about(logger, { topic: topicName }).error(
         `${name} is not compacted until a restart, because its transactions cannot be checked: ${error.message}`,
       );
       return done(null);
@@ -91,7 +94,7 @@ export function checkSavedState(
     producers.replaceTransactions(repair.result());
     log.saveState(saved.index, encodeSavedState(state), true);
     if (wasWrong)
-      logger.warn(
+      about(logger, { topic: topicName }).warn(
         `${name} had a wrong list of transactions from an earlier release, which is now repaired from its log. ` +
           'Run `pyralog cluster verify` to compare its records with the other replicas',
       );

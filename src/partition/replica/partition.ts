@@ -10,6 +10,7 @@ import {
   type StoredLog,
 } from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
+import { about } from '../../telemetry/about';
 import { PartitionTraffic } from '../../telemetry/counters';
 import type { Logger } from '../../telemetry/logger';
 import { droppedEdgeOf } from '../copies/dropped-log';
@@ -307,7 +308,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     const state = membership.appliedState;
     if (state !== null && state.index > (log.savedState?.index ?? 0)) log.saveCommittedState(state);
     membership.fence();
-    logger.error(
+    about(logger, { topic: this.topicName }).error(
       `${this.name} is fenced on this node, and its log is kept up to offset ${this.endOffset}: ${conflict}. ` +
         'A data directory was rolled back or copied: see docs/operate/restored-disks.md',
     );
@@ -324,26 +325,26 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   rejoin(): void {
     if (this.isBeingCopied) return;
     const { logger } = this.#context;
-    logger.info(
+    about(logger, { topic: this.topicName }).info(
       `${this.name} has no leader, so this replica takes part in the election with its own history`,
     );
     this.membership.forgetDamage();
     this.open((error) => {
       if (error === null) this.#tellReplaced();
-      else logger.error(`${this.name} cannot be opened: ${error.message}`);
+      else about(logger, { topic: this.topicName }).error(`${this.name} cannot be opened: ${error.message}`);
     });
   }
 
   /** See `MembershipOwner`. */
   onTruncated(fromOffset: number, endOffset: number): void {
-    this.#context.logger.warn(
+    about(this.#context.logger, { topic: this.topicName }).warn(
       `${this.name} is truncated from offset ${endOffset} to ${fromOffset}: the leader does not have these records, and they are not known to be committed`,
     );
   }
 
   #awaitRepair(damage: string): void {
     this.membership.noteDamage(damage);
-    this.#context.logger.warn(
+    about(this.#context.logger, { topic: this.topicName }).warn(
       this.log.isDropped
         ? `${this.name} has dropped its outdated log here to make room, and waits for a copy from its leader`
         : `${this.name} is damaged here and takes no part in its Raft group until it has a new copy of the log: ${damage}`,
@@ -422,7 +423,9 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
       this.#partitionLog.forgive();
       this.open((error) => {
         if (error !== null || this.#partitionLog.isDeleted) return done(false);
-        this.#context.logger.info(`${this.name} is whole again, up to offset ${edge.nextOffset}`);
+        about(this.#context.logger, { topic: this.topicName }).info(
+          `${this.name} is whole again, up to offset ${edge.nextOffset}`,
+        );
         this.#tellReplaced();
         done(true);
       });
@@ -600,7 +603,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
 
   /** See `PartitionLogOwner`. */
   onAwaitedStateLost(): void {
-    this.#context.logger.warn(
+    about(this.#context.logger, { topic: this.topicName }).warn(
       `${this.name} was catching up after a copy when a recovery or an unclean election lost committed records. ` +
         'This replica may store a retried batch twice, and may treat records as committed whose commit marker was lost. ' +
         'Run `pyralog cluster verify`',

@@ -9,6 +9,7 @@ import { CompactionEndedError, DiskError, OffsetOutOfRangeError } from '../../..
 import type { DeletionGuard } from '../../base/deletion-guard';
 import type { TopicConfig } from '../../config/topic-config';
 import type { Host, Timer } from '../../host/host';
+import { about } from '../../telemetry/about';
 import type { Logger } from '../../telemetry/logger';
 import { hasCheckedState } from '../log/saved-state';
 import { proposeLogStart } from '../replica/commands';
@@ -266,7 +267,9 @@ export class Cleaner {
   #failed(replica: PartitionReplica, error: Error): void {
     this.#resting.add(replica);
     if (error instanceof CompactionEndedError || error instanceof OffsetOutOfRangeError) return;
-    this.#options.logger.warn(`${nameOf(replica)} cannot be compacted: ${error.message}`);
+    about(this.#options.logger, { topic: replica.topicName }).warn(
+      `${nameOf(replica)} cannot be compacted: ${error.message}`,
+    );
     // An error of the disk, such as a full one, may go away. A quarantine ends with a new copy of the log.
     if (!(error instanceof DiskError) && !replica.isQuarantined) this.#uncleanable.add(replica);
   }

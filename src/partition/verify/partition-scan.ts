@@ -2,7 +2,9 @@
  * The turn of one partition in the background scan. A step reads a piece of the replica on this broker, or compares
  * that piece between all replicas. Either one finds damage, and starts its repair (`repair.ts`).
  */
+
 import { OffsetOutOfRangeError } from '../../../storage';
+import { about } from '../../telemetry/about';
 import type { VerificationCounters } from '../../telemetry/counters';
 import type { Logger } from '../../telemetry/logger';
 import type { VerifyRange } from '../../telemetry/reports';
@@ -97,7 +99,7 @@ export class PartitionScan {
     const { membership, name } = this.replica;
     membership.onUnreadable(error, null);
     if (!membership.isAlone || !isDamage(error)) return 'read';
-    this.#options.logger.error(
+    about(this.#options.logger, { topic: this.replica.topicName }).error(
       `${name} is damaged and has no other replica: ${error.message}. The partition stops when a client or ` +
         'compaction reads that batch. Restore it from a backup. Without one, delete the records up to the end of that ' +
         'segment, which also loses all intact records before it, so save those first',
@@ -115,7 +117,9 @@ export class PartitionScan {
       const end = (result: ScanResult | null): void => done(result, sizeBytes, replicaCount);
       const differences = findings.filter(({ kind }) => kind === 'different');
       for (const { message } of differences)
-        logger.error(`${name}: ${message}. See docs/operate/verifying-replicas.md`);
+        about(logger, { topic: this.replica.topicName }).error(
+          `${name}: ${message}. See docs/operate/verifying-replicas.md`,
+        );
       if (differences.length > 0) return end('different');
       if (findings.length > 0 && --this.#retriesLeft >= 0) return end(null);
       if (rest !== null) {

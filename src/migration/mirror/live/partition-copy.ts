@@ -2,11 +2,13 @@
  * Continues one partition from its source, for one term of its leader here. The end of the log is the only
  * checkpoint. Records are read uncommitted and with their markers, so the log is always a prefix of the source's.
  */
+
 import { ErrorCode, errorName } from '../../../../protocol';
 import { baseOffsetOf, nextOffsetOf, producerIdOf, sizeBytesOf } from '../../../../protocol/batch';
 import type { Host } from '../../../host/host';
 import type { PartitionReplica } from '../../../partition/replica/partition';
 import type { VerbatimWrite } from '../../../partition/replica/verbatim';
+import { about } from '../../../telemetry/about';
 import type { Logger } from '../../../telemetry/logger';
 import { Continuation, checkedBatches } from '../../common/batches';
 import { compareBatches } from '../../common/compare';
@@ -321,7 +323,7 @@ export class PartitionCopy {
       this.#recovered();
     };
     if (isSkipping && hasOlderRecords)
-      this.logger.warn(
+      about(this.logger, { topic: replica.topicName }).warn(
         `${replica.name}: the source deleted offsets ${baseOffset} to ${sourceStartOffset - 1} before they were copied`,
       );
     const startOffset = Math.min(sourceStartOffset, next.endOffset);
@@ -363,7 +365,7 @@ export class PartitionCopy {
   #warnOfTombstones(): void {
     if (this.followed.ms < this.#warnedAtMs) return;
     this.#warnedAtMs = this.host.brokerTime.nowMs();
-    this.logger.warn(
+    about(this.logger, { topic: this.replica.topicName }).warn(
       `${this.replica.name}: the source compacted records after offset ${this.replica.endOffset} before they were copied. ` +
         'When the mirror has caught up, run `pyralog mirror verify` to check that no deletion is missing',
     );
@@ -433,12 +435,17 @@ export class PartitionCopy {
     const problem = Object.assign(this.#problem, { text, isStop });
     if (problem.isLogged || nowMs - problem.sinceMs < LOGGED_AFTER_MS) return;
     problem.isLogged = true;
-    this.logger.warn(`${this.replica.name} is not being copied: ${text}`);
+    about(this.logger, { topic: this.replica.topicName }).warn(
+      `${this.replica.name} is not being copied: ${text}`,
+    );
   }
 
   #recovered(): void {
     if (this.leader === null) return;
-    if (this.#problem?.isLogged === true) this.logger.info(`${this.replica.name} is being copied again`);
+    if (this.#problem?.isLogged === true)
+      about(this.logger, { topic: this.replica.topicName }).info(
+        `${this.replica.name} is being copied again`,
+      );
     this.#problem = null;
     this.#retryMs = RETRY_MS_MIN;
   }
@@ -447,7 +454,7 @@ export class PartitionCopy {
     this.leader = null;
     this.errorCount++;
     this.stopReason = reason;
-    this.logger.warn(
+    about(this.logger, { topic: this.replica.topicName }).warn(
       `${this.replica.name} is stopped: ${reason}. Deleting the topic here copies it again, but loses the records that the source no longer has, so save those first`,
     );
   }
