@@ -122,8 +122,6 @@ function queryOf(text: Buffer): { readonly name: keyof Reports } | null {
 
 function reportEvents(query: EventQuery, context: RequestContext): BrokerEvent[] {
   const { clientId, group, kinds, limit = EVENTS_DEFAULT, topic, transaction } = query;
-  const isAbout = (event: BrokerEvent, named: string | undefined, wanted: string | undefined): boolean =>
-    wanted === undefined || named === wanted || (event.kind === 'broker' && mentions(event.message, wanted));
   return context.broker.events
     .all()
     .map((event) => asSeen(event, context))
@@ -131,9 +129,9 @@ function reportEvents(query: EventQuery, context: RequestContext): BrokerEvent[]
       (event) =>
         (kinds === undefined || kinds.includes(event.kind)) &&
         (clientId === undefined || event.clientId === clientId) &&
-        isAbout(event, event.topic, topic) &&
-        isAbout(event, event.group, group) &&
-        isAbout(event, event.transaction, transaction) &&
+        (topic === undefined || event.topic === topic) &&
+        (group === undefined || event.group === group) &&
+        (transaction === undefined || event.transaction === transaction) &&
         seesEvent(event, context),
     )
     .slice(0, Math.min(limit, EVENTS_MAX));
@@ -149,14 +147,6 @@ function asSeen(event: BrokerEvent, context: RequestContext): BrokerEvent {
     ...(seesClient ? event : rest),
     message: withoutHiddenSettings(event.message, topic, context),
   };
-}
-
-/** Log lines name a partition as `orders-3`, and quote the ids of groups and transactions. */
-function mentions(message: string, name: string): boolean {
-  const at = message.indexOf(`${name}-`);
-  const isPartition =
-    at >= 0 && !/[\w.-]/.test(message[at - 1] ?? '') && /\d/.test(message[at + name.length + 1] ?? '');
-  return isPartition || message.includes(`"${name}"`);
 }
 
 function seesEvent(event: BrokerEvent, context: RequestContext): boolean {
