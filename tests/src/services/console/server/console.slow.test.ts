@@ -562,8 +562,9 @@ test('a user has the permissions of a Kafka client, and admin.token has none', a
   expect(attempts.filter((text) => `${text}`.includes('Too many failed logins')).length).toBeGreaterThan(0);
   await user.call('logout', {});
   await expect(user.call('topics', {})).rejects.toThrow('login-required');
+  // A login lasts 8 hours of real time, whatever a test does to the broker's clock.
   await broker.test.advance('9h');
-  await expect(root.call('topics', {})).rejects.toThrow('login-required');
+  expect((await root.call('session', {})).principal).not.toBeNull();
 });
 
 test.each([
