@@ -134,7 +134,9 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     await fleet.start([1]);
     await until('the remedy in the log', () => fleet.countOf('too far apart for a rolling upgrade', 1) > 0);
     await waitForProgress();
-    await fleet.stop(fleet.nodeIds);
+    // Broker 1 is still starting, so it cannot stop gracefully.
+    await fleet.kill([1]);
+    await fleet.stop([2, 3]);
     for (const nodeId of fleet.nodeIds) upgraded.add(nodeId);
     await fleet.start(fleet.nodeIds);
     assert.equal(await health.whole(STEP_TIMEOUT_MS), null);

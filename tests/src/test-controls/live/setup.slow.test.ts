@@ -332,29 +332,25 @@ describe.each([
       }
     }));
 
-  test('keeps the setting only until it would reject a record if it is newer', () =>
-    onSite(false, async (site) => {
-      await site.controls.reset();
-      await site.create('orders');
-      await consume(site);
-      await site.controls.reset();
-      expect(site.topic('orders')!.configs.get(key)).toBe(value);
-      expect([(await send(site)).offset, site.topic('orders')!.configs.size]).toEqual([0, 0]);
-      expect(site.lines).toContainEqual(expect.stringContaining(`before the reset (${key})`));
-    }));
-
-  test.each(['declared', 'altered', 'created again'])('rejects records if it is newer, but was %s', (how) =>
-    onSite(false, async (site) => {
-      await site.controls.reset();
-      if (how === 'declared') await site.controls.beginSetup();
-      await site.create('orders');
-      await consume(site);
-      await site.controls.reset();
-      if (how === 'altered') await limit(site, 'orders', '1000000');
-      const topic = { name: 'orders', partitions: 1, replicationFactor: 1, configs: [[key, value]] } as const;
-      if (how === 'created again') await site.once((client) => createTopic(client, topic, false));
-      await expect(send(site)).rejects.toThrow(/INVALID_|TOO_LARGE/);
-    }),
+  test.each(['left alone', 'declared', 'altered', 'created again'])(
+    'rejects records if it is newer, and was %s',
+    (how) =>
+      onSite(false, async (site) => {
+        await site.controls.reset();
+        if (how === 'declared') await site.controls.beginSetup();
+        await site.create('orders');
+        await consume(site);
+        await site.controls.reset();
+        if (how === 'altered') await limit(site, 'orders', '1000000');
+        const topic = {
+          name: 'orders',
+          partitions: 1,
+          replicationFactor: 1,
+          configs: [[key, value]],
+        } as const;
+        if (how === 'created again') await site.once((client) => createTopic(client, topic, false));
+        await expect(send(site)).rejects.toThrow(/INVALID_|TOO_LARGE/);
+      }),
   );
 });
 
