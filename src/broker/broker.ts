@@ -212,6 +212,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
   try {
     checkIdentity(store, config);
     if (config.cluster !== null) await parts.restoreSecurity();
+    if (security.tls.isUsed) await security.tls.checkForLinks();
     // In a cluster the other brokers must reach this one before it can serve; early clients wait.
     let listeners = config.cluster === null ? [] : ((await server?.listen()) ?? []);
     await Promise.race([

@@ -5,9 +5,7 @@
  * `chain/` was made with OpenSSL. `root` has signed `issuing`, `of-root` and `sha1`; `issuing` has signed `carol`, `dave`,
  * `expired` and `server-only`; `carol`, who is no authority, has signed `of-carol`.
  *
- * `same-subject/` was made with OpenSSL too. All have one subject, and those that are no authority share `key` and have no
- * key identifiers. Each name says how it differs from `good` or `ca`. `short` has a short key, and is followed by its
- * own authority.
+ * In `same-subject/`, `ca` has signed `good`, which has its subject and no key identifiers.
  */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';

@@ -57,8 +57,6 @@ export const bans: readonly Ban[] = [
     where: product,
     except: [
       'src/host/node/host.ts',
-      // It completes a check of OpenSSL, which reads the system's clock.
-      'src/host/node/same-subject.ts',
       'src/services/rest/',
       'src/services/console/server/test-controls.ts',
       page,

@@ -2,6 +2,7 @@
 
 import type { Agent, IncomingMessage } from 'node:http';
 import type { TlsSettings } from '../../host/host';
+import { explainSelfSigned } from '../../host/node/self-signed';
 import { withSocketOptions } from '../../host/node/socket-options';
 import type { SchemaType } from '../../schema/format';
 import { version } from '../../version';
@@ -225,7 +226,6 @@ export class RegistryClient {
     const http = isSecure ? await import('node:https') : await import('node:http');
     const secure =
       isSecure && tls !== null ? (await import('../../host/node/secure-server')).clientOptions : null;
-    const sameSubject = isSecure ? await import('../../host/node/same-subject') : null;
     if (this.#isClosed) throw new RegistryError('The client of the schema registry is closed');
     let agent = this.#agents.get(url.protocol);
     if (agent === undefined) {
@@ -240,8 +240,10 @@ export class RegistryClient {
       ...(authorization === null ? {} : { authorization }),
     };
     const path = url.pathname.replace(/\/+$/, '') + target;
-    const request = http.request(url, { agent, headers, method, path }).on('socket', withSocketOptions);
-    request.on('socket', (socket) => request.reusedSocket || sameSubject?.acceptNamesakes(socket, tls));
+    const request = http
+      .request(url, { agent, headers, method, path })
+      .on('socket', withSocketOptions)
+      .on('error', explainSelfSigned);
     let timeout: Error | null = null;
     // One deadline for connecting, sending and reading.
     const timer = setTimeout(() => {

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { ConnectionOptions, SecureContextOptions, Server, TLSSocket, TlsOptions } from 'node:tls';
 import { TlsHandshakeError, type TlsSettings } from '../host';
 import { isOfTls13, opensslCiphers } from './ciphers';
-import { acceptNamesakes, isSignedByNamesake, SELF_SIGNED, sameSubjectReason } from './same-subject';
+import { explainSelfSigned, rejectionText } from './self-signed';
 import { changeRequestCert, socketBelow } from './socket-internals';
 import { Alert, rejectWithAlert, trafficSecretOf } from './tls-alert';
 import { type Trust, trustOf } from './trust';
@@ -152,9 +152,10 @@ export function checkClient(
   if (socket.authorized || trust?.pins(certificate, nowMs)) return null;
   // Node's types say Error; it is a code such as SELF_SIGNED_CERT_IN_CHAIN.
   const code = String(socket.authorizationError);
-  if (code === SELF_SIGNED && isSignedByNamesake(certificate, trust, nowMs)) return null;
-  const cause = (code === SELF_SIGNED ? sameSubjectReason(certificate) : null) ?? code;
-  return { alert: alerts[code] ?? Alert.badCertificate, reason: `its certificate is not accepted: ${cause}` };
+  return {
+    alert: alerts[code] ?? Alert.badCertificate,
+    reason: `its certificate is not accepted: ${rejectionText(code)}`,
+  };
 }
 
 /** @throws if OpenSSL rejects the settings, with a remedy where one is known. */
@@ -188,10 +189,10 @@ export function connectSecurely(
     ...(/^[\d.]+$|:/.test(host) ? {} : { servername: host }),
     ...(settings.checksHostName ? {} : { checkServerIdentity: () => undefined }),
   };
-  return acceptNamesakes(tls().connect(options, done), settings);
+  return tls().connect(options, done).on('error', explainSelfSigned);
 }
 
-/** For clients that connect by themselves, such as Node's HTTPS client. Pass each new socket to `acceptNamesakes`. */
+/** For clients that connect by themselves, such as Node's HTTPS client. */
 export const clientOptions = (settings: TlsSettings): ConnectionOptions => ({
   ...contextOptions(settings),
   ...(settings.checksHostName ? {} : { checkServerIdentity: () => undefined }),

@@ -85,24 +85,3 @@ export function changeRequestCert(server: object, requestCert: boolean): void {
     return;
   throw new Error(`changing ssl.client.auth needs a restart on Node ${process.version}`);
 }
-
-type VerifyError = NodeJS.ErrnoException;
-
-/**
- * Lets `review` withdraw or reword the error with which a TLS client is about to reject a certificate. If that is not
- * possible, or `review` throws, the certificate stays rejected.
- */
-export function reviewVerifyError(socket: Socket, review: (error: VerifyError) => VerifyError | null): void {
-  // Node replaces the handle for each address that it tries, and reads the error in its own listener for this event.
-  socket.prependOnceListener('secure', () => {
-    const handle = handleOf(socket) as { verifyError?(): VerifyError | null } | null;
-    const error = handle?.verifyError?.();
-    if (!error) return;
-    try {
-      const reviewed = review(error);
-      handle!.verifyError = () => reviewed;
-    } catch {
-      // Node reports the original error.
-    }
-  });
-}

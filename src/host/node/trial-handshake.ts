@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
 import type { TlsSettings } from '../host';
-import { acceptNamesakes } from './same-subject';
 import { checkClient, contextOptions, tls } from './secure-server';
+import { rejectionText } from './self-signed';
 import { trustOf } from './trust';
 
 /**
@@ -68,15 +68,15 @@ export function tryHandshake(
       rejectUnauthorized: false,
       checkServerIdentity: () => undefined,
     });
-    acceptNamesakes(socket, client, () => nowMs)
-      .on('error', fail)
-      .on('secureConnect', () => {
-        const code = String(socket.authorizationError);
-        const isAccepted = socket.authorized || (client === null && code !== 'INVALID_PURPOSE');
-        finish(
-          isAccepted ? null : `the server is rejected, because its certificate is not accepted: ${code}`,
-        );
-      });
+    socket.on('error', fail).on('secureConnect', () => {
+      const code = String(socket.authorizationError);
+      const isAccepted = socket.authorized || (client === null && code !== 'INVALID_PURPOSE');
+      finish(
+        isAccepted
+          ? null
+          : `the server is rejected, because its certificate is not accepted: ${rejectionText(code)}`,
+      );
+    });
   } catch (error) {
     fail(error as Error);
   }

@@ -9,7 +9,6 @@ export interface Trust {
   readonly anchors: string;
   /** Whether the truststore has this very certificate, and it is valid at that time. */
   pins(certificate: X509Certificate, nowMs: number): boolean;
-  readonly certificates: readonly X509Certificate[];
 }
 
 /**
@@ -26,14 +25,10 @@ export function trustOf(pem: string): Trust {
   return {
     // An empty `ca` would make Node trust the public authorities.
     anchors: certificates.map(anchorOf).join('') || '\n',
-    pins: (certificate, nowMs) =>
-      fingerprints.has(certificate.fingerprint256) && isValidAt(certificate, nowMs),
-    certificates,
+    pins: ({ fingerprint256, validFrom, validTo }, nowMs) =>
+      fingerprints.has(fingerprint256) && Date.parse(validFrom) <= nowMs && nowMs <= Date.parse(validTo),
   };
 }
-
-export const isValidAt = ({ validFrom, validTo }: X509Certificate, nowMs: number): boolean =>
-  Date.parse(validFrom) <= nowMs && nowMs <= Date.parse(validTo);
 
 function anchorOf(certificate: X509Certificate): string {
   if (!certificate.ca || certificate.checkIssued(certificate)) return certificate.toString();

@@ -2,8 +2,8 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { Web, WebOptions } from '../host';
-import { acceptNamesakes } from './same-subject';
 import { clientOptions } from './secure-server';
+import { explainSelfSigned } from './self-signed';
 import { withSocketOptions } from './socket-options';
 
 const BODY_SIZE_BYTES_MAX = 4 * 1024 * 1024;
@@ -50,8 +50,7 @@ class Download {
         },
       };
       const request = send(url, { ...options, ...post }, (response) => this.#receive(url, response));
-      request.on('socket', withSocketOptions);
-      if (isSecure) request.on('socket', (socket) => acceptNamesakes(socket, tls));
+      request.on('socket', withSocketOptions).on('error', explainSelfSigned);
       request.on('error', (error) => this.#request === request && this.#end(error, null));
       this.#request = request;
       request.end(form?.body);

@@ -91,6 +91,11 @@ export class TlsListeners {
     return tls;
   }
 
+  /** See `checkLinkCertificate`. @throws RefusedSettingError */
+  async checkForLinks(): Promise<void> {
+    for (const tls of new Set([...this.#listeners.values(), this.#links])) await tls?.checkForLinks();
+  }
+
   /** The settings with which this broker connects to the others. */
   linkSettings(): TlsSettings | null {
     this.#links?.watch();

@@ -1,9 +1,11 @@
 /** The TLS of one listener, which follows its files and its altered settings. */
+
 import type { BrokerConfig } from '../../config/broker-config';
 import type { Host, Network, Timer, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
 import { alteredFingerprint, loggedMessage, mayQuoteVariable } from './altered-values';
 import { type CertificateExpiry, expiriesOf, validityOf } from './expiry';
+import { checkLinkCertificate } from './own-certificate';
 import type { PrincipalRules } from './principal-rules';
 import {
   checkAlteredKey,
@@ -88,6 +90,13 @@ export class WatchedTls {
     this.#config = config;
     this.alteredFingerprint = alteredFingerprint(config, this.#listener.name);
     this.#reload(done);
+  }
+
+  /** @throws RefusedSettingError */
+  async checkForLinks(): Promise<void> {
+    const { linkRequirements, tryHandshake } = this.#options;
+    if ((linkRequirements?.(this.#listener) ?? null) !== null)
+      await checkLinkCertificate(this.#listener.name, this.settings, tryHandshake);
   }
 
   /** See `TlsListeners.check`. */

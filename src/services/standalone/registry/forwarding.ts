@@ -4,8 +4,8 @@ import { request as plainRequest } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { TlsSettings } from '../../../host/host';
-import { acceptNamesakes } from '../../../host/node/same-subject';
 import { clientOptions } from '../../../host/node/secure-server';
+import { explainSelfSigned } from '../../../host/node/self-signed';
 import { withSocketOptions } from '../../../host/node/socket-options';
 import type { Api, ApiRequest, ApiResponse } from '../../../http/api';
 import { BODY_SIZE_BYTES_MAX, errorResponse } from '../../registry/api/http';
@@ -92,8 +92,9 @@ async function forward(
         signal,
         // With a new connection it is certain whether the request can have arrived.
         agent: false,
-      }).on('socket', withSocketOptions);
-      if (isSecure) request.on('socket', (socket) => acceptNamesakes(socket, tls));
+      })
+        .on('socket', withSocketOptions)
+        .on('error', explainSelfSigned);
       const limit = (timeoutMs: number): void => {
         clearTimeout(timer);
         // One deadline for connecting, and one for the whole response.
