@@ -17,7 +17,10 @@ import { namesIn, REFERENCE_PAGES } from './names';
 const PAGE_FOLDERS = ['docs/start', 'docs/recipes'];
 
 /** What a reader does or sees differently. The changelog has each under "Before you upgrade", unless only a sentence differs. */
-const EDITS: readonly { readonly path: string; readonly from: string; readonly to: string }[] = [];
+const EDITS: readonly { readonly path: string; readonly from: string; readonly to: string }[] = [
+  { path: 'docs/reference/problems.md', from: '| `faulty-setting` |', to: '| |' },
+  { path: 'docs/start/first-steps.md', from: 'pyralog: Topic orders', to: 'pyralog: Line 1: Topic orders' },
+];
 
 const release = earlierReleases().at(-1)!;
 
