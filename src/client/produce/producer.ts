@@ -58,6 +58,10 @@ export class Producer {
   #topic: Topic | null = null;
   #producerId = -1;
   #producerEpoch = -1;
+  /** The broker has assigned the id for this producer alone, so another one can replace it. */
+  #hasOwnId = false;
+  /** A failed batch may be written, so the broker would take other records with its sequences for a retry. */
+  #hasDoubtfulSequences = false;
   readonly #writers = new Map<number, PartitionWriter>();
   #turn = 0;
   #limits: Promise<TopicLimits> | null = null;
@@ -123,17 +127,23 @@ export class Producer {
    * of them may be written; `Upload` tells which. @throws RecordTooLargeError, ResponseError, BrokerConnectionError
    */
   async write(records: readonly ProducedRecord[]): Promise<readonly Written[]> {
-    const writeTo = async (partition: number, list: readonly ProducedRecord[]): Promise<Written[]> =>
-      (await this.send(partition, list)).map((outcome) => {
-        if (outcome.kind === 'written')
-          return { partition, baseOffset: outcome.baseOffset, count: outcome.count };
-        const { error, rejectedIndex } = outcome;
-        throw isTooLarge(error) && rejectedIndex !== null
-          ? new RecordTooLargeError(list[rejectedIndex]!, error)
-          : error;
-      });
-    const byPartition = await this.place(records);
-    return (await Promise.all([...byPartition].map(([partition, list]) => writeTo(partition, list)))).flat();
+    if (this.#hasDoubtfulSequences) await this.#becomeIdempotent();
+    const sent = await Promise.all(
+      [...(await this.place(records))].map(async ([partition, list]) =>
+        (await this.send(partition, list)).map((outcome) => ({ partition, list, outcome })),
+      ),
+    );
+    const results = sent.flat();
+    this.#hasDoubtfulSequences ||=
+      this.#hasOwnId && results.some(({ outcome }) => outcome.kind === 'unknown');
+    return results.map(({ list, outcome, partition }) => {
+      if (outcome.kind === 'written')
+        return { partition, baseOffset: outcome.baseOffset, count: outcome.count };
+      const { error, rejectedIndex } = outcome;
+      throw isTooLarge(error) && rejectedIndex !== null
+        ? new RecordTooLargeError(list[rejectedIndex]!, error)
+        : error;
+    });
   }
 
   /** Groups records by partition. Those without a key go to one partition, and those of the next call to the next. */
@@ -195,5 +205,8 @@ export class Producer {
     const response = await requestProducerId(this.#cluster);
     this.#producerId = response.producerId;
     this.#producerEpoch = response.producerEpoch;
+    this.#hasOwnId = true;
+    this.#hasDoubtfulSequences = false;
+    this.#writers.clear();
   }
 }

@@ -1,0 +1,38 @@
+import { CompressionCode } from '../../../../protocol/batch';
+import { Cluster, parseBootstrap } from '../../../../src/client/cluster';
+import { Producer } from '../../../../src/client/produce/producer';
+import { Broker } from '../../../../src/embedded';
+
+jest.setTimeout(60_000);
+
+let broker: Broker;
+let cluster: Cluster;
+beforeAll(async () => {
+  broker = await Broker.start();
+  const bootstrap = parseBootstrap(broker.bootstrapServers)!;
+  cluster = new Cluster({ bootstrap, clientId: 'producer', timeoutMs: 30_000 });
+});
+afterAll(() => {
+  cluster.destroy();
+  return broker.stop();
+});
+
+test('a write after one with an unknown outcome is not taken for its retry', async () => {
+  const topic = 'unknown';
+  const producer = new Producer(cluster, {
+    topic,
+    acks: -1,
+    compression: CompressionCode.none,
+    partition: null,
+    allowAutoTopicCreation: true,
+  });
+  await producer.start();
+  const write = () => producer.write([{ timestamp: Date.now(), key: null, value: Buffer.from('ping') }]);
+  await write();
+  // The batch is stored, its response is lost, and its retry fails for good.
+  broker.test.fault({ api: 'Produce', topic, times: 1, loseAnswer: true });
+  broker.test.fault({ api: 'Produce', topic, times: 1, error: 'TOPIC_AUTHORIZATION_FAILED' });
+  await expect(write()).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
+  expect(await broker.test.waitForRecords(topic, { count: 0 })).toHaveLength(2);
+  expect([...(await write()), ...(await write())].map(({ baseOffset }) => baseOffset)).toEqual([2, 3]);
+});
