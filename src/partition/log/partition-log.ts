@@ -199,6 +199,7 @@ export class PartitionLog implements AckOwner {
     this.#lastIndex = this.#recoveredIndex = stored.lastIndex;
     this.#endOffset = stored.endOffset;
     this.#highWatermark = state.highWatermark;
+    this.#sizes = new CommittedSizes();
     this.#appliedIndex = state.appliedIndex;
     this.#isRecovering = state.appliedIndex < stored.lastIndex;
     this.#savedIndex = stored.savedState?.index ?? 0;
@@ -225,7 +226,6 @@ export class PartitionLog implements AckOwner {
 
   /** The log has another history now, in which the same offsets mean other records. */
   forgetOffsets(): void {
-    this.#sizes = new CommittedSizes();
     this.#wantedStartOffset = 0;
   }
 

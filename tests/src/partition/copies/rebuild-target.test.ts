@@ -133,6 +133,15 @@ test.each<[string, string, number, Partial<CopyOutline>]>([
   expect(new Follower(usableBytes).copy(outline)).toBe(expected);
 });
 
+// A fetch limits its overlapping reads to this size.
+test('the readable size covers the batches that came with a copy', () => {
+  const follower = new Follower(4_000);
+  follower.entryAt = (index) =>
+    batchEntry({ lastIndex: index - 1, endOffset: index - 1, lastTerm: 1 }, { valueSizeBytes: 500 });
+  expect(follower.copy({ sizeBytes: 1_800 })).toBe('replaced');
+  expect(follower.replica.readableSizeBytes(7, 'read_uncommitted')).toBeGreaterThan(1_500);
+});
+
 test('a copy is accepted if the free space cannot be measured', () => {
   const follower = new Follower(0);
   follower.spaceError = new DiskError('EIO', 'statfs', '.', '');
