@@ -201,7 +201,8 @@ describe('a broker without security', () => {
   });
 
   test('a search says how it read its terms, and which texts it did not read in full', async () => {
-    await write(api, 'long', [{ value: 'x'.repeat(900_000) }]);
+    // A text without the word would be ruled out in full, before the expression runs.
+    await write(api, 'long', [{ value: `${'x'.repeat(900_000)}needle` }]);
     const lines = await api.stream('search', { query: '/needle/ -key:7', topics: ['long'] });
     expect(lines[0]!.meanings).toHaveLength(2);
     expect(lines.at(-1)!.progress.problems).toEqual([expect.stringContaining('not searched in full')]);
