@@ -29,6 +29,7 @@ import { unfitTexts } from '../telemetry/unfit-reasons';
 import { DiskHealth, failureNotice } from './disk-health';
 import { DiskRetries } from './disk-retries';
 import { DiskWatchdog } from './disk-watchdog';
+import { checkLinkCertificate } from './link-certificates';
 import { linkRequirements } from './link-requirements';
 import { type LoadMirrors, withoutMirrors } from './mirrors';
 import { BrokerParts } from './parts';
@@ -212,7 +213,8 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
   try {
     checkIdentity(store, config);
     if (config.cluster !== null) await parts.restoreSecurity();
-    if (security.tls.isUsed) await security.tls.checkForLinks();
+    for (const { listenerName, settings } of security.tls.usedByLinks())
+      await checkLinkCertificate(listenerName, settings, host.network?.tryHandshake);
     // In a cluster the other brokers must reach this one before it can serve; early clients wait.
     let listeners = config.cluster === null ? [] : ((await server?.listen()) ?? []);
     await Promise.race([

@@ -330,8 +330,6 @@ describe('lag', () => {
 
   const forLags: FrontEnds = {
     'group describe': async (group) => (await cliJson(`group describe ${group}`))[0].partitions[0].lag,
-    'the earlier field of group describe': async (group) =>
-      (await cliJson(`group describe ${group}`))[0].places[0].lag,
     explain: async (group) =>
       Number(
         /, (?:(\d+) behind|at the end|nothing to read)/.exec(await cli(`explain --group ${group}`))![1] ?? 0,

@@ -91,9 +91,11 @@ export class TlsListeners {
     return tls;
   }
 
-  /** See `checkLinkCertificate`. @throws RefusedSettingError */
-  async checkForLinks(): Promise<void> {
-    for (const tls of new Set([...this.#listeners.values(), this.#links])) await tls?.checkForLinks();
+  /** Those whose certificates the other nodes must verify. */
+  usedByLinks(): WatchedTls[] {
+    return [...new Set([...this.#listeners.values(), this.#links])].filter(
+      (tls): tls is WatchedTls => tls?.isUsedByLinks === true,
+    );
   }
 
   /** The settings with which this broker connects to the others. */

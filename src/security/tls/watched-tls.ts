@@ -5,7 +5,6 @@ import type { Host, Network, Timer, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
 import { alteredFingerprint, loggedMessage, mayQuoteVariable } from './altered-values';
 import { type CertificateExpiry, expiriesOf, validityOf } from './expiry';
-import { checkLinkCertificate } from './own-certificate';
 import type { PrincipalRules } from './principal-rules';
 import {
   checkAlteredKey,
@@ -92,11 +91,8 @@ export class WatchedTls {
     this.#reload(done);
   }
 
-  /** @throws RefusedSettingError */
-  async checkForLinks(): Promise<void> {
-    const { linkRequirements, tryHandshake } = this.#options;
-    if ((linkRequirements?.(this.#listener) ?? null) !== null)
-      await checkLinkCertificate(this.#listener.name, this.settings, tryHandshake);
+  get isUsedByLinks(): boolean {
+    return (this.#options.linkRequirements?.(this.#listener) ?? null) !== null;
   }
 
   /** See `TlsListeners.check`. */

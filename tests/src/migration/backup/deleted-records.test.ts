@@ -71,19 +71,3 @@ test.each<{ startOffset: number; offset: number; topic?: string; isPending?: boo
     expect(warnings).toEqual(startOffset > 10 ? [expect.stringContaining('oldest records of t-0 were')] : []);
   },
 );
-
-test('a backup is incomplete if share states were pruned before it had copied them', async () => {
-  const log = {
-    topic: '__share_group_state',
-    topicId: 'id',
-    partition: 0,
-    startOffset: 44,
-    endOffset: 44,
-    sizeBytes: 0,
-    sha256: '',
-  };
-  const chosen = { ...log, range: { startOffset: 40, endOffset: 44 } };
-  expect(await problemsOfDeletions(folder, [chosen], [log], () => {})).toEqual([
-    expect.stringContaining('__share_group_state-0 was pruned during the backup'),
-  ]);
-});

@@ -1,7 +1,7 @@
 /** Keeps a node from starting with a certificate that the other nodes cannot verify. They would form a cluster that does not replicate. */
 import { X509Certificate } from 'node:crypto';
-import type { Network, TlsSettings } from '../../host/host';
-import { RefusedSettingError } from '../refused-setting';
+import type { Network, TlsSettings } from '../host/host';
+import { RefusedSettingError } from '../security/refused-setting';
 
 /** A trial handshake decides, because OpenSSL accepts some certificates with the subject of their authority. @throws RefusedSettingError */
 export async function checkLinkCertificate(

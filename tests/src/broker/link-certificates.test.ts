@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:tls';
-import type { Network, TlsSettings } from '../../../../src/host/host';
-import { connectSecurely, contextOptions } from '../../../../src/host/node/secure-server';
-import { tryHandshake } from '../../../../src/host/node/trial-handshake';
-import { checkLinkCertificate } from '../../../../src/security/tls/own-certificate';
-import { certificateText } from '../../../support/certificates';
+import { checkLinkCertificate } from '../../../src/broker/link-certificates';
+import type { Network, TlsSettings } from '../../../src/host/host';
+import { connectSecurely, contextOptions } from '../../../src/host/node/secure-server';
+import { tryHandshake } from '../../../src/host/node/trial-handshake';
+import { certificateText } from '../../support/certificates';
 
 const settingsOf = (trusted: string): TlsSettings => ({
   own: { key: certificateText('same-subject/key'), certificates: certificateText('same-subject/good') },
