@@ -3,6 +3,7 @@ import { TRANSACTION_STATE_TOPIC_NAME } from '../metadata/internal-topics';
 import { delayed } from './delayed';
 import { OLD_TRANSACTION_VERSION_MAX, withCoordinator } from './forwarded-transactions';
 import type { Handler } from './handler';
+import { mayBeKafkaJs } from './old-producers';
 import { fencedAs } from './transactions';
 
 type Response = InputOf<typeof EndTxnResponse>;
@@ -26,8 +27,8 @@ export const endTxn: Handler<EndTxnRequest, Response> = {
     const producerId = asProducerId(request.producerId);
     const transactionVersion = header.apiVersion >= 5 ? 2 : 0;
     // This includes a forwarded request, whose tunnel names no software either.
-    const mayBeKafkaJs = header.apiVersion === OLD_TRANSACTION_VERSION_MAX && !connection.client?.software;
-    const missingRecords = mayBeKafkaJs ? broker.missingRecords : null;
+    const isChecked = header.apiVersion === OLD_TRANSACTION_VERSION_MAX && mayBeKafkaJs(connection);
+    const missingRecords = isChecked ? broker.missingRecords : null;
     const own = delayed<Response>((respond) => {
       broker.transactions.end(
         { transactionalId, producerId, producerEpoch, isCommit, transactionVersion, missingRecords },

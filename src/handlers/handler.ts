@@ -64,9 +64,15 @@ export interface ConnectionInfo {
   /** Set when the connection is admitted; the broker's own connections have none. */
   activity?: ClientActivity | undefined;
   /** Set at the same time. `end` closes the connection after the responses to the requests that were read. */
-  client?: Pick<ConnectionDetails, 'software'> & { end(): void };
+  client?: Pick<ConnectionDetails, 'software'> & {
+    readonly isEmpty: boolean;
+    readonly lastActiveMs: number;
+    end(): void;
+  };
   /** See `OldProducers.note`. */
-  oldProducer?: OldProducer;
+  oldProducer?: OldProducer | undefined;
+  /** It has sent a batch that KafkaJS would not write. */
+  hasOtherBatches?: boolean;
   /** See `turnAway`. */
   turnAwayAtMs?: number;
   /** See `afterElections`. */
@@ -135,7 +141,7 @@ export interface OldProducers {
   holdElsewhere(held: HeldProducers): void;
   /** Await it before responding to EndTxn: only then is no call in progress, so that stopping brokers can end their connections. */
   dismissElsewhere(transactionalId: string): Promise<void>;
-  /** Whether another broker has just had a request with this producer's transactional id. True unless all deny it. */
+  /** Whether another broker has just served this producer's transactional id, or does not respond. */
   isTransactingElsewhere(producer: OldProducer): Promise<boolean>;
   /** Aborts this producer's transaction, and fails its later requests. */
   fence(producer: OldProducer): Promise<void>;

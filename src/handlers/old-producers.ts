@@ -24,7 +24,7 @@ import type {
   ProduceHandler,
   RequestContext,
 } from './handler';
-import { hasProducerEpoch, ProducerHabits } from './producer-habits';
+import { ProducerHabits, SILENCE_MS, writesAsKafkaJs } from './producer-habits';
 import { SETTLED_MS } from './rejected-batches';
 import type { OpenTunnel, RequestTunnel } from './request-tunnel';
 import { RollCall } from './roll-call';
@@ -67,9 +67,13 @@ const DISMISS_TIMEOUT_MS = 10_000;
 /** The last one of KafkaJS. */
 const METADATA_VERSION_MAX = 6;
 
-/** KafkaJS does not name its software. A tunnel is left out so that no request is forwarded twice. */
-const mayBeKafkaJs = ({ client, listenerName }: ConnectionInfo): boolean =>
-  !client?.software && listenerName !== IN_PROCESS_LISTENER;
+/** KafkaJS does not name its software. */
+export const mayBeKafkaJs = ({ client, hasOtherBatches }: ConnectionInfo): boolean =>
+  !client?.software && hasOtherBatches !== true;
+
+/** A tunnel is left out so that no request is forwarded twice. */
+const isOldProducer = (connection: ConnectionInfo): boolean =>
+  mayBeKafkaJs(connection) && connection.listenerName !== IN_PROCESS_LISTENER;
 
 export class ClusterOldProducers implements OldProducers {
   readonly #services: () => BrokerServices;
@@ -101,7 +105,7 @@ export class ClusterOldProducers implements OldProducers {
   }
 
   note({ broker, connection, header }: RequestContext, transactionalId: string | null): OldProducer | null {
-    if (!mayBeKafkaJs(connection)) return null;
+    if (!isOldProducer(connection)) return null;
     connection.oldProducer ??= this.#newProducer(connection);
     connection.oldProducer.clientId = header.clientId;
     if (transactionalId !== null) connection.oldProducer.transactionalId = transactionalId;
@@ -110,7 +114,14 @@ export class ClusterOldProducers implements OldProducers {
   }
 
   handle(request: ProduceRequest, context: RequestContext, produce: ProduceHandler): Handled<Response> {
-    const producer = hasProducerEpoch(request) ? this.note(context, request.transactionalId) : null;
+    const { connection, header } = context;
+    const isAlike = writesAsKafkaJs(request, header.clientId);
+    if (isAlike === false) {
+      // Other clients retry correctly, and gain nothing. A request of a transaction may have come first.
+      connection.hasOtherBatches = true;
+      connection.oldProducer = undefined;
+    }
+    const producer = isAlike ? this.note(context, request.transactionalId) : null;
     if (producer === null) return produce.handle(request, context);
     const { habits } = producer;
     habits.note(request, producer.requestedMs);
@@ -164,7 +175,7 @@ export class ClusterOldProducers implements OldProducers {
   }
 
   keepsListed(nodeId: number, { connection, header }: RequestContext): boolean {
-    if (header.apiVersion > METADATA_VERSION_MAX || !mayBeKafkaJs(connection)) return false;
+    if (header.apiVersion > METADATA_VERSION_MAX || !isOldProducer(connection)) return false;
     // A transactional producer asks any listed broker for its coordinator, and pauses whenever that one refuses to connect.
     return this.#isStopping(nodeId) && connection.oldProducer?.transactionalId == null;
   }
@@ -242,7 +253,7 @@ export class ClusterOldProducers implements OldProducers {
    * or a duplicate after a retry, so it gets an error that reaches the application.
    */
   #fail(request: ProduceRequest, context: RequestContext, produce: ProduceHandler): Handled<Response> {
-    const isTransaction = context.connection.oldProducer!.habits.transactionalProducer !== null;
+    const isTransaction = request.transactionalId !== null;
     const errorCode = isTransaction ? ErrorCode.INVALID_TXN_STATE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const error = produce.errorResponse(request, errorCode, context);
     const fail = (isWritingElsewhere: boolean): Handled<Response> => {
@@ -289,7 +300,7 @@ export class ClusterOldProducers implements OldProducers {
     );
   }
 
-  /** True unless every other broker denies it. */
+  /** True unless every other broker denies it. One that lacks the call is starting, or protects no producer anyway. */
   async #isWritingElsewhere(writer: Writer): Promise<boolean> {
     const send = isWritingCall.prepare(this.#peers, writer, CALL_TIMEOUT_MS);
     const calls = [...this.#peers.peers()]
@@ -297,21 +308,26 @@ export class ClusterOldProducers implements OldProducers {
       .map(({ identity }) =>
         delayed<boolean | null>((respond) => {
           const done = respond(asIs<boolean | null>);
-          send(identity.nodeId, (_error, isWriting) => done(isWriting));
+          send(identity.nodeId, (error, isWriting) => done(error?.isUnsupported ? false : isWriting));
         }),
       );
     return (await Promise.all(calls)).some((isWriting) => isWriting !== false);
   }
 
   #isWriting(writer: Writer): boolean {
-    const sinceMs = this.#services().host.monotonic.nowMs() - WRITING_MS;
-    for (const producer of this.#producers()) {
-      const isIt =
-        'clientId' in writer
-          ? producer.clientId === writer.clientId
-          : producer.transactionalId === writer.transactionalId;
-      if (!isIt) continue;
-      if (Math.max(producer.requestedMs, producer.throttledUntilMs) > sinceMs) return true;
+    const { counters, host } = this.#services();
+    const nowMs = host.monotonic.nowMs();
+    for (const { info } of counters.connections) {
+      const { client, oldProducer } = info as ConnectionInfo;
+      if (oldProducer === undefined) continue;
+      const { clientId, requestedMs, throttledUntilMs, transactionalId } = oldProducer;
+      if ('clientId' in writer) {
+        if (clientId === writer.clientId && nowMs - Math.max(requestedMs, throttledUntilMs) < WRITING_MS)
+          return true;
+      } else if (transactionalId === writer.transactionalId) {
+        if (!client!.isEmpty || nowMs - Math.max(client!.lastActiveMs, throttledUntilMs) < SILENCE_MS)
+          return true;
+      }
     }
     return false;
   }

@@ -4,9 +4,11 @@
  */
 import type { ProduceRequest } from '../../protocol';
 import {
+  baseTimestampOf,
   compressionOf,
   HEADER_SIZE_BYTES,
   leaderEpochOf,
+  maxTimestampOf,
   producerEpochOf,
   producerIdOf,
   recordCountOf,
@@ -14,40 +16,40 @@ import {
 
 /** A request that follows a response this soon may have been queued in the client. */
 const QUEUED_MS = 30;
+/** If a client's calls may wait before they write, a wrong guess loses records. So it counts as idle only after this silence. */
+export const SILENCE_MS = 1_500;
 
 const firstBatchOf = ({ topicData }: ProduceRequest) => topicData[0]?.partitionData[0]?.records;
 
-/**
- * KafkaJS gives an epoch even without idempotence, where other clients give -1. Those must get Kafka's errors: forwarding
- * and dismissal can store a batch twice, which only idempotence prevents.
- */
-export function hasProducerEpoch(request: ProduceRequest): boolean {
+/** Whether KafkaJS could have written the request's first batch. null if it has none, as a retry of KafkaJS may. */
+export function writesAsKafkaJs(request: ProduceRequest, clientId: string | null): boolean | null {
   const batch = firstBatchOf(request);
-  return batch != null && batch.length >= HEADER_SIZE_BYTES && producerEpochOf(batch, 0) >= 0;
+  if (batch == null || batch.length < HEADER_SIZE_BYTES) return null;
+  // Java, aiokafka, kafka-python and kafka-go give -1 as the leader epoch. Without idempotence, the others do as the producer epoch.
+  if (leaderEpochOf(batch, 0) !== 0 || producerEpochOf(batch, 0) < 0) return false;
+  // Sarama leaves out the maximum timestamp before 1.45.1, and always names its software from 1.46 on.
+  return clientId !== 'sarama' && (maxTimestampOf(batch, 0) >= 0 || baseTimestampOf(batch, 0) < 0);
 }
 
 export class ProducerHabits {
   expectsResponses = true;
   /** When its last Produce response was ready. */
   respondedMs = Number.NEGATIVE_INFINITY;
-  /** Of its last transactional batch. null unless it writes as KafkaJS does. */
+  /** Of its last transactional batch. */
   transactionalProducer: { readonly producerId: number; readonly producerEpoch: number } | null = null;
-  /** Its batches have leader epoch 0, where Java's producer gives -1. */
-  #writesAsKafkaJs = false;
   #isIdempotent = false;
   #compresses = false;
   /** A request has had several records, so its calls probably go to several brokers. */
   #sendsSeveral = false;
   #hasQueued = false;
 
-  /** Only for a request that `hasProducerEpoch`. */
+  /** Only for a request that `writesAsKafkaJs`. */
   note(request: ProduceRequest, nowMs: number): void {
     const { acks, topicData, transactionalId } = request;
     const batch = firstBatchOf(request)!;
     this.expectsResponses = acks !== 0;
-    this.#writesAsKafkaJs = leaderEpochOf(batch, 0) === 0;
     const producerId = producerIdOf(batch, 0);
-    if (this.#writesAsKafkaJs && transactionalId !== null)
+    if (transactionalId !== null)
       this.transactionalProducer = { producerId, producerEpoch: producerEpochOf(batch, 0) };
     this.#isIdempotent = producerId >= 0;
     this.#compresses ||= compressionOf(batch, 0) !== 0;
@@ -71,6 +73,6 @@ export class ProducerHabits {
    * commit those, so it is left to the check of its commit.
    */
   get gainsFromRepeating(): boolean {
-    return this.#writesAsKafkaJs && this.#sendsSeveral && this.transactionalProducer === null;
+    return this.#sendsSeveral && this.transactionalProducer === null;
   }
 }

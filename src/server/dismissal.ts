@@ -3,6 +3,7 @@
  * a connection ends only when no call can be about to use it. See docs/internals/decisions/0039-old-producers.md.
  */
 import type { OldProducer, OldProducers } from '../handlers/handler';
+import { SILENCE_MS } from '../handlers/producer-habits';
 import type { MonotonicClock } from '../host/host';
 import type { Connection } from './connection';
 
@@ -16,9 +17,7 @@ const LONG_QUIET_UNTIL_MS = 200;
 const GAP_MS = 10;
 /** It ends before the retry of a request that has crossed the end of the stream, which would repeat every held request. */
 const HOLD_MS = 300;
-/** If a client's calls may wait before they write, a wrong guess loses records. So it counts as idle only after this silence. */
-export const SILENCE_MS = 1_500;
-/** Or after this one, if its last request has come during the dismissal: it then waits for another broker, or has left. */
+/** Replaces `SILENCE_MS` if the client's last request has come during the dismissal: it then waits for another broker, or has left. */
 export const BLOCKED_MS = 700;
 const LONG_HOLD_MS = SILENCE_MS + 200;
 /** Time for the calls that the long hold has queued, because a retry would repeat those that have no response yet. */

@@ -1,15 +1,17 @@
 /** A connection to a `MovingCluster` that writes with the last version of Produce that KafkaJS knows. */
 import { errorName, ProduceRequest, ProduceResponse } from '../../protocol';
-import { setLeaderEpoch } from '../../protocol/batch';
+import { setLeaderEpoch, setMaxTimestamp, stampCrc } from '../../protocol/batch';
 import { type TestBatch, textBatch } from './fixtures';
 import { decodeReply, MemoryClient } from './memory-client';
 import type { MovingCluster } from './moving-cluster';
 
-interface Writing extends TestBatch {
+export interface Writing extends TestBatch {
   readonly index?: number;
   readonly acks?: number;
   /** KafkaJS gives 0. */
   readonly leaderEpoch?: number;
+  /** Sarama before 1.45.1 gives -1. */
+  readonly maxTimestamp?: number;
   readonly transactionalId?: string;
 }
 
@@ -40,10 +42,14 @@ export class OldProducer {
   /** Does not wait for the response. */
   send(
     text: string,
-    { acks = -1, index = 0, leaderEpoch = 0, transactionalId, ...batch }: Writing = {},
+    { acks = -1, index = 0, leaderEpoch = 0, maxTimestamp, transactionalId, ...batch }: Writing = {},
   ): void {
     const records = textBatch(text, { producer: KAFKAJS_WITHOUT_IDEMPOTENCE, ...batch });
     setLeaderEpoch(records, 0, leaderEpoch);
+    if (maxTimestamp !== undefined) {
+      setMaxTimestamp(records, 0, maxTimestamp);
+      stampCrc(records, 0);
+    }
     const topicData = [{ name: 't', partitionData: [{ index, records }] }];
     if (acks !== 0) this.#awaited.push(this.client.sent);
     const body = { transactionalId: transactionalId ?? null, acks, timeoutMs: 30_000, topicData };

@@ -20,10 +20,11 @@ import {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
 } from '../../../protocol';
-import { SILENCE_MS, TRANSACTION_MS_MAX } from '../../../src/server/dismissal';
+import { SILENCE_MS } from '../../../src/handlers/producer-habits';
+import { DISMISSAL_MS_MAX, TRANSACTION_MS_MAX } from '../../../src/server/dismissal';
 import { decodeReply } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
-import { OldProducer } from '../../support/old-producer';
+import { OldProducer, type Writing } from '../../support/old-producer';
 
 const INDEXES = [0, 1, 2];
 const transactionalId = 'app';
@@ -31,7 +32,7 @@ const groupId = 'group';
 const otherThan = (nodeId: number): number => (nodeId % 3) + 1;
 
 /** A transactional producer with the versions of KafkaJS. Each of the three brokers leads one partition. */
-async function start(seed = 1) {
+async function start(seed = 1, writing: Writing = {}) {
   const cluster = await MovingCluster.with(
     [
       [1, 2, 3],
@@ -60,7 +61,13 @@ async function start(seed = 1) {
   const sequences = [0, 0, 0];
   async function tryWrite(index: number, via = connection, text = 'a'): Promise<number | string> {
     const producer = `${producerId}/${producerEpoch}/${sequences[index]}`;
-    const result = await via.write(text, { index, transactionalId, isTransactional: true, producer });
+    const result = await via.write(text, {
+      ...writing,
+      index,
+      transactionalId,
+      isTransactional: true,
+      producer,
+    });
     if (typeof result === 'number') sequences[index]!++;
     return result;
   }
@@ -140,12 +147,13 @@ test('an application may commit after a partition has refused its records, but n
 
 describe('a stopping broker', () => {
   /** The producer has committed one transaction through a broker that is not its coordinator, and that now stops. */
-  async function startStopping() {
-    const started = await start();
+  async function startStopping(writing: Writing = {}, clientId = 'app') {
+    const started = await start(1, writing);
     const { add, cluster, coordinatorId, end, write } = started;
     const nodeId = otherThan(coordinatorId);
     const index = nodeId - 1;
     const leaving = await OldProducer.connect(cluster, nodeId);
+    for (const { client } of [leaving, started.connection]) client.clientId = clientId;
     cluster.world.network.faults.delayMs = 2;
     await add([index]);
     await write(index, leaving);
@@ -204,6 +212,53 @@ describe('a stopping broker', () => {
     expect(['CompleteAbort', 'Empty']).toContain(await state());
   });
 
+  test.each([
+    ['Sarama before 1.45.1', { maxTimestamp: -1 }, 'app'],
+    ['a later Sarama', {}, 'sarama'],
+    ['Java before 2.4', { leaderEpoch: -1 }, 'app'],
+  ])('lets %s continue a long transaction, and does not wait for it', async (_name, writing, clientId) => {
+    const { add, cluster, coordinatorId, end, leaving, nodeId, write } = await startStopping(
+      writing,
+      clientId,
+    );
+    await add([coordinatorId - 1]);
+    const isClosed: boolean[] = [];
+    for (let passedMs = 0; passedMs < DISMISSAL_MS_MAX; passedMs += 500) {
+      await write(coordinatorId - 1);
+      await cluster.pass(500);
+      isClosed.push(leaving.client.isClosed);
+    }
+    await cluster.stop(nodeId);
+    expect([await end(true), isClosed.indexOf(true)]).toEqual(['NONE', 0]);
+  });
+
+  test('leaves a transaction open that pauses between its calls', async () => {
+    const { add, cluster, coordinatorId, end, nodeId, write } = await startStopping();
+    await add([coordinatorId - 1]);
+    for (let count = 0; count < 3; count++) {
+      await write(coordinatorId - 1);
+      await cluster.pass(2 * SILENCE_MS);
+    }
+    await cluster.stop(nodeId);
+    expect(await end(true)).toBe('NONE');
+  });
+
+  test('does not fence an idle producer because a broker of 0.7.0 cannot tell that it is idle', async () => {
+    const { add, cluster, coordinatorId, end, nodeId, write } = await startStopping();
+    const peers = cluster.broker(nodeId).peers!;
+    const request = peers.request.bind(peers);
+    peers.request = (toId, topic, ...rest) =>
+      request(
+        toId,
+        toId !== coordinatorId && topic.startsWith('old-producers.') ? 'unknown' : topic,
+        ...rest,
+      );
+    await cluster.stop(nodeId);
+    await add([coordinatorId - 1]);
+    await write(coordinatorId - 1);
+    expect(await end(true)).toBe('NONE');
+  });
+
   test('leaves a silent transaction open, and is no longer listed for its producer', async () => {
     const { add, cluster, connection, end, index, leaving, nodeId, write } = await startStopping();
     await add([index]);
@@ -253,6 +308,18 @@ test('a client that has named its software may leave an added partition empty', 
   } = await start();
   await add([0]);
   client.send(ApiVersionsRequest, 3, { clientSoftwareName: 'sarama', clientSoftwareVersion: '1' });
+  client.send(EndTxnRequest, 1, { ...identity, committed: true });
+  await cluster.eventually(() => client.frames.length === 2);
+  expect(errorName(decodeReply(EndTxnResponse, 1, client.frames[1]!).errorCode)).toBe('NONE');
+});
+
+test('a client whose batches are not those of KafkaJS gets the responses of Kafka', async () => {
+  const { add, cluster, connection, coordinatorId, identity, tryWrite } = await start(1, {
+    maxTimestamp: -1,
+  });
+  const { client } = connection;
+  await add(INDEXES);
+  expect(await tryWrite(otherThan(coordinatorId) - 1)).toBe('NOT_LEADER_OR_FOLLOWER');
   client.send(EndTxnRequest, 1, { ...identity, committed: true });
   await cluster.eventually(() => client.frames.length === 2);
   expect(errorName(decodeReply(EndTxnResponse, 1, client.frames[1]!).errorCode)).toBe('NONE');

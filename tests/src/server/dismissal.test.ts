@@ -5,7 +5,8 @@ import {
   MetadataResponse,
   ProduceResponse,
 } from '../../../protocol';
-import { BLOCKED_MS, DISMISSAL_MS_MAX, SILENCE_MS } from '../../../src/server/dismissal';
+import { SILENCE_MS } from '../../../src/handlers/producer-habits';
+import { BLOCKED_MS, DISMISSAL_MS_MAX } from '../../../src/server/dismissal';
 import { decodeReply } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
 import { OldProducer } from '../../support/old-producer';
