@@ -1,5 +1,6 @@
 /** Decodes the keys and values of `consume` that name a schema. */
 import { type ConnectSchema, connectSchemaOf } from '../../client/cdc/connect-schema';
+import { unambiguousJson } from '../../client/cdc/either-form';
 import type { ConnectJson } from '../../client/cdc/logical-values';
 import type { ReadRecord } from '../../client/consume/reader';
 import { decodeFrames } from '../../client/registry/framed-records';
@@ -105,11 +106,14 @@ export class RecordDecoder {
     const line = Buffer.from(json.replace(/[\r\n]+/g, ' '));
     if (schema.type === 'PROTOBUF' && codec.recordName !== schema.codec(FIRST_MESSAGE, budget).recordName)
       return { json: line, framing, message: codec.recordName! };
-    if (connect === undefined || schema.type === 'PROTOBUF') return { json: line, framing };
+    if (schema.type === 'PROTOBUF' || (connect === undefined && schema.type === 'AVRO'))
+      return { json: line, framing };
     if (!this.#connectSchemas.has(schema))
       this.#connectSchemas.set(schema, connectSchemaOf(schema.print('resolved', budget)));
     const connectSchema = this.#connectSchemas.get(schema);
-    return { json: (connectSchema && connect.convert(line, connectSchema)) ?? line, framing };
+    if (connectSchema === undefined) return { json: line, framing };
+    const shown = connect ? connect.convert(line, connectSchema) : unambiguousJson(line, connectSchema);
+    return { json: shown ?? line, framing };
   }
 
   async #subjectsOf(schema: SchemaName, subject: string): Promise<readonly string[]> {

@@ -2,6 +2,10 @@
 
 import { isUtf8 } from 'node:buffer';
 import type { Argv } from 'yargs';
+import { type ConnectSchema, connectSchemaOf } from '../../client/cdc/connect-schema';
+import { storedFromEitherForm } from '../../client/cdc/either-form';
+import { parseOrNull } from '../../client/cdc/json-fields';
+import { mayBeEnvelope } from '../../client/cdc/logical-values';
 import type { Cluster } from '../../client/cluster';
 import { RegistryError } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
@@ -10,11 +14,11 @@ import {
   findTopicFraming,
   type SchemaLookup,
 } from '../../client/registry/topic-framing';
-import { writeConnectJson } from '../../schema/connect-json';
+import { isConnectEnvelope, writeConnectJson } from '../../schema/connect-json';
 import { LimitError, PayloadError } from '../../schema/errors';
 import { frameRecord, type TopicFraming } from '../../schema/frame-writer';
 import { FIRST_MESSAGE, type Side } from '../../schema/framing';
-import { JsonSyntaxError, type JsonValue, parseJson } from '../../schema/json';
+import { JsonSyntaxError, type JsonValue, parseJson, printJson, toPlain } from '../../schema/json';
 import { findMessage, messagesOf } from '../../schema/message-names';
 import { EXPECTED_FRAMING, ID_FORMS, isFraming } from '../../text/framing-names';
 import type { InputRecord } from './input-records';
@@ -83,10 +87,12 @@ export async function loadConnectEncoders(
   const load = async (side: Side): Promise<Encoders[Side]> => {
     const model = selects(argv, side) ? null : await findConnectEnvelope({ cluster, topic }, side);
     if (model === null) return null;
-    return (record) => ({
-      ...record,
-      [side]: writeConnectJson(parseInput(record[side]!, side), model, commandBudget('encoding')),
-    });
+    const schema = toPlain(model.get('schema')!) as ConnectSchema | null;
+    const example = bytesOf(model.get('payload')!);
+    return (record) => {
+      const json = parseConnectInput(record[side]!, side, schema, example);
+      return { ...record, [side]: writeConnectJson(json, model, commandBudget('encoding')) };
+    };
   };
   return { key: await load('key'), value: await load('value') };
 }
@@ -118,6 +124,8 @@ async function loadEncoder(
   if (typeof named === 'string')
     throw new ArgumentError(`--${side}-message ${message}: expected one of ${named}`);
   const { guid, id, schema: text } = found;
+  // Avro's decimals are numbers in both forms.
+  const connect = schema.type === 'JSON' ? connectSchemaOf(text) : undefined;
   const ofTopic =
     chosen === undefined ? await topicFraming(cluster, lookupIn(schemas, subject), topic, side) : null;
   return (record) => {
@@ -126,7 +134,8 @@ async function loadEncoder(
     const indexes = named ?? messages?.get(stored?.message ?? '') ?? FIRST_MESSAGE;
     const codec = schema.codec(indexes, commandBudget('compiling the schema'));
     const writer = { id, guid, type: schema.type, text, indexes, recordName: codec.recordName };
-    const payload = codec.encode(parseInput(record[side]!, side), 'readable', commandBudget('encoding'));
+    const json = connect ? parseConnectInput(record[side]!, side, connect) : parseInput(record[side]!, side);
+    const payload = codec.encode(json, 'readable', commandBudget('encoding'));
     const requested = chosen ?? stored?.framing ?? null;
     return frameRecord({ ...record, [side]: payload }, side, writer, { requested, topic: ofTopic });
   };
@@ -164,6 +173,25 @@ function parseInput(json: Buffer, side: Side): JsonValue {
     if (error instanceof JsonSyntaxError && side === 'key' && !/^\s*["[{]/.test(text)) return text;
     throw error;
   }
+}
+
+const bytesOf = (json: JsonValue): Buffer => Buffer.from(printJson(json, commandBudget('encoding')));
+
+/** A whole envelope is in the stored form already. */
+function parseConnectInput(
+  text: Buffer,
+  side: Side,
+  schema: ConnectSchema | null,
+  model?: Buffer,
+): JsonValue {
+  const json = parseInput(text, side);
+  // `consume --json` prints an envelope as a string.
+  const quoted = typeof json === 'string' && mayBeEnvelope(Buffer.from(json)) ? Buffer.from(json) : null;
+  const envelope = quoted && parseOrNull(quoted) ? parseInput(quoted, side) : json;
+  if (isConnectEnvelope(envelope)) return envelope;
+  // Only the text itself has the escapes that mark base64.
+  const strict = parseOrNull(text) === null ? bytesOf(json) : text;
+  return parseInput(storedFromEitherForm(strict, schema, model), side);
 }
 
 /** @throws ArgumentError  with the number of the line, after the records before it. */

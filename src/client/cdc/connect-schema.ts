@@ -7,6 +7,9 @@ export interface ConnectSchema {
   readonly parameters?: { readonly scale?: string };
   readonly fields?: readonly ConnectSchema[];
   readonly items?: ConnectSchema | undefined;
+  /** Of a map. */
+  readonly keys?: ConnectSchema;
+  readonly values?: ConnectSchema;
   readonly optional?: boolean;
   readonly default?: unknown;
   /** The Avro decoder turns such values into text, but not their default. */

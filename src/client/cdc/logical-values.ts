@@ -111,6 +111,14 @@ export function converterOf(convert: (node: JsonNode, schema: ConnectSchema) => 
     if (logical !== null) return logical;
     if (node.kind === 'array' && schema?.items)
       return `[${node.children.map((child) => converted(child, schema.items, depth + 1))}]`;
+    if (node.kind === 'object' && schema?.values)
+      return `{${membersOf(node).map(([name, value]) => `${jsonBytesOf(name)}:${converted(value, schema.values, depth + 1)}`)}}`;
+    // A map whose keys are not strings is a list of pairs.
+    if (node.kind === 'array' && schema?.values && node.children.every(({ kind }) => kind === 'array')) {
+      const part = (child: JsonNode, at: number): string =>
+        converted(child, at === 0 ? schema.keys : schema.values, depth + 1);
+      return `[${node.children.map((pair) => `[${pair.children.map(part)}]`)}]`;
+    }
     if (node.kind !== 'object' || !Array.isArray(schema?.fields)) return jsonBytesOf(node).toString();
     const fields =
       fieldsByName.get(schema) ??

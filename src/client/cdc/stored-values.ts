@@ -26,6 +26,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
  * number of days.
  *
  * @param model  A stored value of the same schema. The result follows it where a value has several stored forms.
+ * @param isStored  Makes exceptions: such a value stays as it is.
  * @throws PayloadError, LimitError
  */
 export function storedJson(
@@ -33,6 +34,7 @@ export function storedJson(
   schema: ConnectSchema | null,
   valuesMax: number,
   model?: Buffer,
+  isStored?: (node: JsonNode, schema: ConnectSchema) => boolean,
 ): Buffer {
   const root = parseOrNull(json, valuesMax);
   if (root === null) throw new LimitError('size', `the JSON has more than ${valuesMax} values`);
@@ -56,6 +58,7 @@ export function storedJson(
       if (!isDecimal && !TIME_TYPE.test(type)) return null;
       // Without a scale, the bytes are shown.
       if (type === 'Decimal' && !Number.isInteger(scaleOf(inner.parameters?.scale))) return null;
+      if (isStored?.(node, inner)) return null;
       return (
         forms.get(idOf(inner, `${jsonBytesOf(node)}`)) ??
         (isDecimal ? storedDecimal(node, inner, hasNumericDecimals) : storedTime(node, inner))

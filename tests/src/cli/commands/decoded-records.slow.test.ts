@@ -17,6 +17,17 @@ import { runCommand } from '../../../support/admin-broker';
 const PROTO = 'syntax = "proto3"; message A { int32 n = 1; } message B { int32 n = 1; }';
 const wrapped = (payload: number) => JSON.stringify({ schema: { type: 'int32' }, payload });
 const event = (op: string) => JSON.stringify({ op, after: { a: 1 }, source: { table: 't' } });
+const PRICED = {
+  type: 'struct',
+  fields: [
+    {
+      field: 'price',
+      type: 'bytes',
+      name: 'org.apache.kafka.connect.data.Decimal',
+      parameters: { scale: '2' },
+    },
+  ],
+};
 let broker: Broker;
 let cluster: Cluster;
 
@@ -31,6 +42,14 @@ beforeAll(async () => {
         schema: '"int"',
       })),
       { id: 2, subject: 'proto', schemaType: 'PROTOBUF', schema: PROTO },
+      {
+        id: 3,
+        subject: 'registered-value',
+        schemaType: 'JSON',
+        schema: JSON.stringify({ 'connect.schema': JSON.stringify(PRICED) }),
+      },
+      { topic: 'registered', partitions: 1 },
+      { topic: 'priced', value: JSON.stringify({ schema: PRICED, payload: { price: 'ZA==' } }) },
       { topic: 'compacted', configs: { 'cleanup.policy': 'compact' } },
       { topic: 'compacted', key: 'k', value: event('u') },
       { topic: 'updated', key: 'k', value: event('u') },
@@ -135,6 +154,22 @@ test.each([
     });
   },
 );
+
+test.each([
+  ['priced', '--encode'],
+  ['registered', '-r URL'],
+])("a decimal in Connect's topic %s is stored as meant, and returns from consume", async (topic, option) => {
+  const produce = (input: string, format = '') => run(`produce ${topic} ${option}${format}`, input);
+  const last = (format: string) => run(`consume ${topic} -r URL -e --offset=-1${format}`);
+  expect(await produce('{"price":"2500"}')).toContain('"2500" could be a number or base64');
+  expect(await produce('{"price":"2500.00"}')).toBe('');
+  expect(await last('')).toContain('{"price":"A9CQ"}');
+  expect(await produce('{"price":"\\u0032500"}')).toBe('');
+  expect(await produce(await last(''))).toBe('');
+  expect(await produce(await last(' --json'), ' --json')).toContain('"count":1');
+  const stored = await run(`consume ${topic} --no-decode -e --offset=-3`);
+  expect(stored.match(/\{"price":"2500"\}/g)).toHaveLength(3);
+});
 
 test("a subject for the key applies beside Connect's JSON, with the registry of a properties file", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-'));
