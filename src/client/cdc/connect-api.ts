@@ -119,9 +119,12 @@ async function callWorker<Response>(
     (status === 400
       ? 'Its REST API rejects some characters in the name of a connector, such as / and %.'
       : '');
+  const text = `Connect at ${base} responded with status ${status}. ${message}`.trim();
+  // Connect responds with 500 when it stops waiting for a change, which may then still be made.
+  if (status >= 500 && method !== 'GET') throw new ConnectError('unavailable', text);
   throw new ConnectError(
     status === 404 ? 'not-found' : status === 400 && content ? 'invalid' : 'conflict',
-    `Connect at ${base} responded with status ${status}. ${message}`.trim(),
+    text,
   );
 }
 

@@ -45,7 +45,9 @@ test.each([
   [404, '{"message":"Unknown"}', undefined, 'not-found', /404\. Unknown$/],
   [400, '<html>', undefined, 'conflict', /rejects some characters/],
   [400, '{"message":"Not s3cret"}', CONTENT, 'invalid', /400\. Not \[hidden\]$/],
-  [500, '{}', CONTENT, 'conflict', /status 500\.$/],
+  [409, '{}', CONTENT, 'conflict', /status 409\.$/],
+  [500, '{}', CONTENT, 'unavailable', /status 500\.$/],
+  [504, '<html>', undefined, 'unavailable', /status 504\.$/],
   [302, '', undefined, 'unavailable', /^Cannot reach Connect at .*redirect/],
 ])('the status %d with the body %j is an error', async (status, body, content, code, message) => {
   reply = [status, body];
