@@ -1,5 +1,6 @@
 /** The settings of brokers, and the state of mirrors. */
 import { alterConfigs, ConfigSource, describeConfigs, ResourceType } from '../../../client/admin/configs';
+import { configsOf } from '../../../metadata/image';
 import { describeMirror, listMirrors } from '../../../migration/mirror/admin/control';
 import { shellWords } from '../../../text/command-line';
 import type { MirrorSummary } from './admin-api';
@@ -50,7 +51,13 @@ export async function alterSetting(input: Input, context: Context): Promise<Chan
       : ['--add-config', `${key}=${isPublic ? value : '[VALUE]'}`]),
   ];
   context.changed(`run ${shellWords(...words)}`);
+  const { image } = broker.services.metadata;
+  const exceptions = [...image.brokers.keys()].filter(
+    (id) => name === '' && configsOf(image, ResourceType.broker, `${id}`).has(key),
+  );
+  const note = `This has no effect on a broker with a value of its own: broker ${exceptions.join(', ')}.`;
   return {
+    ...(exceptions.length > 0 && { note }),
     command: shellWords(
       ...words,
       '--bootstrap-server',

@@ -29,12 +29,24 @@ function sizeBytes(text: string): number | null {
 
 /** A duration such as `7d` in milliseconds, and a size such as `1GiB` in bytes. Other values stay as they are. */
 export function plain(name: string, text: string): string {
-  if (unitHint(name) === '' || !/[a-z]/i.test(text)) return text;
-  const number = isDuration(name) ? durationMs(text) : sizeBytes(text);
-  if (number !== null) return `${number}`;
   // A word, such as `auto`, is for the broker to judge.
-  if (!/\d/.test(text)) return text;
+  if (unitHint(name) === '' || /^\s*(?:[+-]?\d+|[a-z]+)\s*$/i.test(text)) return text;
+  // Without a unit, `1.000` may mean a thousand.
+  const number = !/[a-z]/i.test(text) ? null : isDuration(name) ? durationMs(text) : sizeBytes(text);
+  if (number !== null) return `${number}`;
   throw new ApiError('invalid', `${name}: cannot read "${text}". Expected: ${unitHint(name)}.`);
+}
+
+/** Reads one `name=value` from each line. */
+export function parseSettings(text: string): Record<string, string> {
+  const settings = new Map<string, string>();
+  for (const line of text.split('\n').filter((each) => each.trim() !== '')) {
+    const [, name, value] = /^([^=]+)=(.*)$/.exec(line.trim())?.map((part) => part.trim()) ?? [];
+    if (name === undefined) throw new ApiError('invalid', `Write each setting as name=value, not "${line}".`);
+    if (settings.has(name)) throw new ApiError('invalid', `${name} is set twice. Keep one of its lines.`);
+    settings.set(name, plain(name, value!));
+  }
+  return Object.fromEntries(settings);
 }
 
 const LIMIT_OF_DATA = /(?:^|\.)retention\.(?:ms|minutes|hours|bytes)$/;

@@ -1,9 +1,9 @@
 import { useMemo } from 'preact/hooks';
 import type { TopicSummary } from '../../server/api';
-import { ApiError, call } from '../core/api';
+import { call } from '../core/api';
 import { atLeast, bytes, counted, integer, sum } from '../core/format';
 import { go, link, parameter } from '../core/router';
-import { plain } from '../core/setting-values';
+import { parseSettings } from '../core/setting-values';
 import { useCall } from '../core/use-call';
 import { Badge, ChangeButton, FilterBox, Toggle } from '../ui/controls';
 import { Field, type Fields, FormDialog, openDialog, reportChange } from '../ui/dialog';
@@ -43,17 +43,6 @@ const COLUMNS: readonly Column<TopicSummary>[] = [
     cell: (row) => (isPartial(row) ? 'unknown' : <Ago atMs={row.lastWriteMs} />),
   }),
 ];
-
-function parseSettings(text: string): Record<string, string> {
-  const lines = text.split('\n').filter((line) => line.trim() !== '');
-  return Object.fromEntries(
-    lines.map((line) => {
-      const match = /^([^=]+)=(.*)$/.exec(line.trim());
-      if (match === null) throw new ApiError('invalid', `Write each setting as name=value, not "${line}".`);
-      return [match[1]!.trim(), plain(match[1]!.trim(), match[2]!.trim())];
-    }),
-  );
-}
 
 function CreateDialog() {
   const submit = async (field: Fields): Promise<void> => {

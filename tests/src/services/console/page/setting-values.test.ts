@@ -1,4 +1,4 @@
-import { plain, riskOf } from '../../../../../src/services/console/page/core/setting-values';
+import { parseSettings, plain, riskOf } from '../../../../../src/services/console/page/core/setting-values';
 
 test.each([
   ['retention.ms', '1d', '86400000'],
@@ -16,8 +16,16 @@ test.each([
   ['retention.ms', '1M'],
   ['retention.bytes', '1G'],
   ['retention.bytes', '1,5GB'],
+  ['producer_byte_rate', '1.000'],
+  ['retention.ms', ''],
 ])('%s=%s is refused with the forms that it can have', (name, text) => {
   expect(() => plain(name, text)).toThrow(/cannot read .* such as/);
+});
+
+test('a list of settings may be untidy, but sets each only once', () => {
+  expect(parseSettings(' retention.ms = 1s \r\n\na=b=c')).toEqual({ 'retention.ms': '1000', a: 'b=c' });
+  expect(() => parseSettings('a=1\n a =2')).toThrow('a is set twice');
+  expect(() => parseSettings('a')).toThrow('name=value');
 });
 
 test.each([
