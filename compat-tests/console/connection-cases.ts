@@ -1,7 +1,7 @@
 /** The console over a connection that is slow, breaks or hangs. */
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../tests/support/wait';
-import { startBroker } from './browser';
+import { overrides, startBroker } from './browser';
 import type { Case, Context } from './case';
 import { Link } from './link';
 
@@ -68,6 +68,46 @@ export const connectionCases: readonly Case[] = [
       await tab.fill('Value', 'last');
       await tab.click('Send');
       await tab.sees('.toast', 'Wrote offset 1 ');
+    },
+  },
+  {
+    name: 'connection: a button without a dialog says that it waits, and a fault is for the names without spaces',
+    async run(context) {
+      const { link, tab } = await linked(context);
+      await tab.visit('tests');
+      await tab.click('Inject fault');
+      await tab.enter('Group', ' billing ');
+      await tab.sees('.toast', '--group=billing');
+      link.inject('hold', 'test');
+      await tab.click('Freeze');
+      await tab.sees('.toast', 'Still waiting for the broker');
+      link.release();
+      await tab.sees('.toast', 'Froze the clock');
+    },
+  },
+  {
+    name: 'connection: a tab logs out although the response hangs',
+    async run({ defer, open }) {
+      const settings = overrides(
+        'listeners=SASL_PLAINTEXT://127.0.0.1:0',
+        'sasl.enabled.mechanisms=PLAIN',
+        'listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="a";',
+      );
+      const link = await Link.to((await startBroker([], settings)).url);
+      defer(() => link.close());
+      const tab = await open(link.url);
+      await tab.page.clock.install();
+      await tab.visit('topics');
+      await tab.fill('User', 'admin');
+      await tab.enter('Password', 'a');
+      link.inject('hold', 'logout', 1);
+      await tab.click('Log out');
+      await waitUntil('the response', () => link.hits > 0);
+      // The clock then stands still, so the request's own timeout never ends the wait.
+      const reloaded = tab.page.waitForEvent('load');
+      await tab.page.clock.pauseAt((await tab.page.evaluate<number>('Date.now()')) + 6000);
+      await reloaded;
+      assert.equal(await tab.page.evaluate('sessionStorage.getItem("pyralog.token")'), null);
     },
   },
   {

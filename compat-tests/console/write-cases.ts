@@ -241,6 +241,8 @@ const outcomeCases: readonly Case[] = [
       await tab.inspect('upload-rest');
       await chooseFile(tab, thirty());
       await tab.click('Send');
+      await tab.sees('dialog', 'You have chosen another file');
+      await tab.click('Continue');
       await tab.sees('.toast', 'Wrote 10 records', '--only 3,6,9');
       await tab.page.reload();
       await tab.sees('.status', /^30 records/);

@@ -1,7 +1,7 @@
 /** The frame around all views, and the choice of the view. */
 import { computed } from '@preact/signals';
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
-import { call, setToken } from './core/api';
+import { call, noticingDelay, setToken } from './core/api';
 import { useKeys } from './core/keys';
 import { go, link, route } from './core/router';
 import { isReadOnly, session, sessionError } from './core/session';
@@ -103,7 +103,10 @@ function useShortcuts(): void {
 
 /** Loading the page again leaves nothing of this user in it. */
 async function logOut(): Promise<void> {
-  await call('logout', {}).catch(() => null);
+  // The user may have left already, so a connection that hangs must not keep the tab logged in.
+  await new Promise<unknown>((resolve) =>
+    noticingDelay(call('logout', {}), () => resolve(null)).then(resolve, resolve),
+  );
   setToken(null);
   location.reload();
 }

@@ -132,6 +132,7 @@ export function ProduceDialog({ topic: opened, from, mayRead = from !== undefine
       doubt={source === 'form' ? 'The record may have been written.' : 'The records may have been written.'}
       isBlocked={originals === null || isWaiting}
       submit={source === 'form' ? send : upload.submit}
+      risk={(field) => (source === 'form' ? null : upload.risk(field))}
     >
       {!from && (
         <Segments

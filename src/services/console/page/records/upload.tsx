@@ -16,6 +16,8 @@ const { NONE } = Ranges;
 /** After a failed upload, the numbers of the records in the file. All others are written. */
 interface Rest {
   readonly topic: string;
+  /** The one that was sent. */
+  readonly file: File | undefined;
   readonly notWritten: Ranges;
   readonly unknown: Ranges;
   /** Unknown until the broker has responded. */
@@ -115,6 +117,7 @@ export function useUpload(topic: string) {
     const remember = (notWritten: Ranges, unknown: Ranges, total = before?.total): void =>
       setRest({
         topic,
+        file,
         notWritten,
         unknown: unknown.union(left),
         total,
@@ -160,6 +163,10 @@ export function useUpload(topic: string) {
       command: kept ? `${kept.command} && ${result.command}` : result.command,
     });
   };
+  const risk = (field: Fields): string | null =>
+    rest === undefined || rest.file === file || field('retry') === 'all'
+      ? null
+      : 'You have chosen another file, and only a part of it will be sent. Continue only if it is a corrected copy of the last one.';
   const fields = (
     <>
       <div class="field">
@@ -181,5 +188,5 @@ export function useUpload(topic: string) {
       {rest && <RestFields rest={rest} />}
     </>
   );
-  return { fields, submit };
+  return { fields, risk, submit };
 }

@@ -12,6 +12,7 @@ import { Icon } from './icon';
 import { Notice } from './states';
 
 const TOAST_MS = 15_000;
+const STILL_WAITING = 'Still waiting for the broker.';
 
 const dialog = signal<{ content: VNode; lifetime: AbortController } | null>(null);
 
@@ -33,11 +34,15 @@ export function reportChange(message: string, { command, note }: Change): void {
 }
 
 /** For a change that has no dialog, or no longer has one. */
-export function reportFailure(error: unknown, doubt?: string): void {
+function reportFailure(error: unknown, doubt?: string): void {
   const { isUncertain } = asApiError(error);
   showFailure(failureText(error, doubt), isUncertain);
   if (isUncertain) refresh();
 }
+
+/** For a change that has no dialog, and that ends with `reportChange`. */
+export const followChange = (change: Promise<void>, doubt?: string): Promise<void> =>
+  noticingDelay(change, () => showFailure(STILL_WAITING, true)).catch((error) => reportFailure(error, doubt));
 
 export function Overlays() {
   const [current, element] = [toast.value, useRef<HTMLDivElement>(null)];
@@ -250,7 +255,7 @@ export function FormDialog(props: FormDialogProps) {
     <Dialog title={title} kind={kind} onDismiss={dismiss}>
       <form ref={form} onSubmit={onSubmit} onKeyDown={submitOnCtrlEnter} onInput={onInput}>
         <div class="form">{children}</div>
-        {isLate && <Notice>Still waiting for the broker.</Notice>}
+        {isLate && <Notice>{STILL_WAITING}</Notice>}
         {isCurrent && last.result}
         {error && (
           <Notice tone={isCurrent || error.isUncertain ? 'bad' : 'info'}>

@@ -5,7 +5,7 @@ import { link, parameter } from '../core/router';
 import { useCall } from '../core/use-call';
 import { InlineJson, LongText } from '../ui/code';
 import { Badge, ChangeButton, CopyButton, FOCUSABLE } from '../ui/controls';
-import { openDialog, reportChange, reportFailure } from '../ui/dialog';
+import { followChange, openDialog, reportChange } from '../ui/dialog';
 import { Ago, Card, Facts, GroupLink, Header, Scroller, TopicLink } from '../ui/layout';
 import { Await, Notice, Problems } from '../ui/states';
 import { type Column, Table } from '../ui/table';
@@ -182,15 +182,15 @@ const ACTIONS = { pause: 'Pause', resume: 'Resume', restart: 'Restart' } as cons
 
 function Controls({ detail }: { detail: ConnectorDetail }) {
   const { name, worker, state, denial, editDenial } = detail;
-  const run = (action: keyof typeof ACTIONS): Promise<void> =>
-    call('connector/control', { connector: name, worker, action }).then(
-      (change) => reportChange(`Connect will ${action} ${name}`, change),
-      reportFailure,
+  const run = async (action: keyof typeof ACTIONS): Promise<void> =>
+    reportChange(
+      `Connect will ${action} ${name}`,
+      await call('connector/control', { connector: name, worker, action }),
     );
   return (
     <>
       {([['PAUSED', 'STOPPED'].includes(state) ? 'resume' : 'pause', 'restart'] as const).map((action) => (
-        <ChangeButton key={action} denial={denial} onClick={() => run(action)}>
+        <ChangeButton key={action} denial={denial} onClick={() => followChange(run(action))}>
           {ACTIONS[action]}
         </ChangeButton>
       ))}

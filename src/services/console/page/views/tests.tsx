@@ -13,9 +13,9 @@ import {
   Field,
   type Fields,
   FormDialog,
+  followChange,
   openDialog,
   reportChange,
-  reportFailure,
 } from '../ui/dialog';
 import { Card, Header, Scroller } from '../ui/layout';
 import { Await, Empty, Notice } from '../ui/states';
@@ -32,7 +32,7 @@ async function run(message: string, command: string, args: Args = {}): Promise<v
 const onClick =
   (message: string, command: string, args: Args = {}) =>
   () =>
-    run(message, command, args).catch(reportFailure);
+    followChange(run(message, command, args));
 
 /** Shown on every screen while the broker does not behave normally. */
 export function TestBanner() {
@@ -71,7 +71,8 @@ const FAULTS: Readonly<Record<string, { label: string; fixed?: Args; input?: rea
 function FaultDialog() {
   const [kind, setKind] = useState('error');
   const { fixed, input } = FAULTS[kind]!;
-  const submit = (field: Fields): Promise<void> => {
+  const submit = (typed: Fields): Promise<void> => {
+    const field: Fields = (name) => typed(name).trim();
     const args: Args = { ...fixed };
     for (const name of ['error', 'delay', 'throttle', 'topic', 'group', 'clientId'])
       if (field(name)) args[name] = field(name);
@@ -269,6 +270,8 @@ function Snapshots() {
   );
 }
 
+const RECORDING_DOUBT = 'The recording may have been stopped, and is then lost.';
+
 async function saveRecording(): Promise<void> {
   const response = await call('test', { command: 'recorded', args: {} });
   const lines = response.result.recording as unknown[];
@@ -352,7 +355,11 @@ export function Tests() {
             </p>
             <div class="row">
               {tests.isRecording ? (
-                <ChangeButton key="stop" icon="download" onClick={() => saveRecording().catch(reportFailure)}>
+                <ChangeButton
+                  key="stop"
+                  icon="download"
+                  onClick={() => followChange(saveRecording(), RECORDING_DOUBT)}
+                >
                   Stop and download
                 </ChangeButton>
               ) : (
