@@ -1,7 +1,7 @@
 /** Keeps a node from starting with a certificate that the other nodes cannot verify. They would form a cluster that does not replicate. */
-import { X509Certificate } from 'node:crypto';
 import type { Network, TlsSettings } from '../host/host';
 import { RefusedSettingError } from '../security/refused-setting';
+import { hasSubjectOfAuthority } from '../security/tls/stores';
 
 /** A trial handshake decides, because OpenSSL accepts some certificates with the subject of their authority. @throws RefusedSettingError */
 export async function checkLinkCertificate(
@@ -10,8 +10,7 @@ export async function checkLinkCertificate(
   tryHandshake: Network['tryHandshake'],
 ): Promise<void> {
   if (settings.own === null || tryHandshake === undefined) return;
-  const certificate = new X509Certificate(settings.own.certificates);
-  if (certificate.subject !== certificate.issuer || certificate.verify(certificate.publicKey)) return;
+  if (!hasSubjectOfAuthority(settings.own.certificates)) return;
   const problem = await new Promise<string | null>((done) => tryHandshake(settings, settings, done));
   if (problem?.includes('DEPTH_ZERO_SELF_SIGNED_CERT') !== true) return;
   throw new RefusedSettingError(

@@ -233,3 +233,9 @@ function fromPkcs12(store: Buffer, passwords: Passwords): Contents {
     trusted: found.filter(({ isTrusted }) => isTrusted).map(({ certificate }) => certificate),
   };
 }
+
+/** Whether the first certificate of this chain looks self-signed, although another key has signed it. */
+export function hasSubjectOfAuthority(pem: string): boolean {
+  const certificate = new X509Certificate(pem);
+  return certificate.subject === certificate.issuer && !certificate.verify(certificate.publicKey);
+}
