@@ -110,7 +110,7 @@ export interface OldProducer {
   readonly forwarder: Forwarder;
   /** Of its last request. */
   clientId: string | null;
-  /** The last one that a request has named. */
+  /** The last one that a request has named, until the client writes outside a transaction. */
   transactionalId: string | null;
   requestedMs: number;
   /** The end of the last throttle time that it was told. Until then, KafkaJS queues its requests where no broker can see them. */

@@ -124,6 +124,7 @@ export class ClusterOldProducers implements OldProducers {
     const producer = isAlike ? this.note(context, request.transactionalId) : null;
     if (producer === null) return produce.handle(request, context);
     const { habits } = producer;
+    producer.transactionalId = request.transactionalId;
     habits.note(request, producer.requestedMs);
     if (request.acks === 0) return produce.handle(request, context);
     if (producer.mustLeave) {

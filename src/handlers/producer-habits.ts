@@ -35,10 +35,11 @@ export class ProducerHabits {
   expectsResponses = true;
   /** When its last Produce response was ready. */
   respondedMs = Number.NEGATIVE_INFINITY;
-  /** Of its last transactional batch. */
+  /** Of its last batch, if that was transactional. A producer with a transactional id may also write outside transactions. */
   transactionalProducer: { readonly producerId: number; readonly producerEpoch: number } | null = null;
   #isIdempotent = false;
-  #compresses = false;
+  /** It has compressed a batch, or used a transaction. */
+  #preparesCalls = false;
   /** A request has had several records, so its calls probably go to several brokers. */
   #sendsSeveral = false;
   #hasQueued = false;
@@ -49,10 +50,10 @@ export class ProducerHabits {
     const batch = firstBatchOf(request)!;
     this.expectsResponses = acks !== 0;
     const producerId = producerIdOf(batch, 0);
-    if (transactionalId !== null)
-      this.transactionalProducer = { producerId, producerEpoch: producerEpochOf(batch, 0) };
+    this.transactionalProducer =
+      transactionalId === null ? null : { producerId, producerEpoch: producerEpochOf(batch, 0) };
     this.#isIdempotent = producerId >= 0;
-    this.#compresses ||= compressionOf(batch, 0) !== 0;
+    this.#preparesCalls ||= compressionOf(batch, 0) !== 0 || transactionalId !== null;
     this.#sendsSeveral ||=
       topicData.length > 1 || topicData[0]!.partitionData.length > 1 || recordCountOf(batch, 0) > 1;
     this.#hasQueued ||= nowMs - this.respondedMs < QUEUED_MS;
@@ -64,7 +65,7 @@ export class ProducerHabits {
    */
   get mayWait(): boolean {
     if (!this.expectsResponses) return false;
-    if (this.#compresses || this.transactionalProducer !== null) return true;
+    if (this.#preparesCalls) return true;
     return this.#isIdempotent && this.#sendsSeveral && this.#hasQueued;
   }
 

@@ -132,7 +132,7 @@ class Dismissal {
     const isIdle = isSilent() && !(await this.#others.isTransactingElsewhere(this.#producer)) && isSilent();
     if (this.#isEnded) return;
     if (isIdle) this.#end();
-    else if (isLate) {
+    else if (isLate && this.#producer.habits.transactionalProducer !== null) {
       await this.#others.fence(this.#producer);
       if (this.#isUnused) this.#end();
     }

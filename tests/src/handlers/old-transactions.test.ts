@@ -232,6 +232,23 @@ describe('a stopping broker', () => {
     expect([await end(true), isClosed.indexOf(true)]).toEqual(['NONE', 0]);
   });
 
+  test.each([
+    ['there', true],
+    ['only elsewhere', false],
+  ])('does not fence a producer that goes on writing %s outside transactions', async (_name, isThere) => {
+    const { add, cluster, connection, coordinatorId, end, index, leaving, nodeId, write } =
+      await startStopping();
+    await add([coordinatorId - 1]);
+    await write(coordinatorId - 1);
+    while (!leaving.client.isClosed) {
+      if (isThere) leaving.send('b', { index });
+      await connection.write('b', { index: coordinatorId - 1 });
+      await cluster.pass(100);
+    }
+    await cluster.stop(nodeId);
+    expect(await end(true)).toBe('NONE');
+  });
+
   test('leaves a transaction open that pauses between its calls', async () => {
     const { add, cluster, coordinatorId, end, nodeId, write } = await startStopping();
     await add([coordinatorId - 1]);
