@@ -82,6 +82,7 @@ export function connectorCommand(command: Argv): Argv {
       run(apply),
     )
     .command('pause <name>', 'Pause a connector', withName, run(controlWith('pause')))
+    .command('stop <name>', 'Stop a connector, and shut its tasks down', withName, run(controlWith('stop')))
     .command('resume <name>', 'Resume a paused or stopped connector', withName, run(controlWith('resume')))
     .command('restart <name>', 'Restart a connector and its tasks', withName, run(controlWith('restart')))
     .command(

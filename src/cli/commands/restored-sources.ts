@@ -18,7 +18,7 @@ export async function writeSourcesNotice(directories: readonly string[]): Promis
     'If a database has discarded the later changes, as PostgreSQL does, its connector fails or skips them.',
     'Start the brokers, restart the Connect workers, and follow docs/operate/cdc-restore.md, which begins with:',
     ...names.map(
-      (name) => `  ${suggestedCommand('connector pause', [name]) ?? 'pyralog connector pause --help'}`,
+      (name) => `  ${suggestedCommand('connector stop', [name]) ?? 'pyralog connector stop --help'}`,
     ),
   ];
   await write(`${lines.join('\n')}\n`);

@@ -5,6 +5,7 @@ import { type StoredSettings, withoutNulls, withStoredSecrets } from './connecto
 
 export const ACTIONS = {
   pause: ['PUT', 'pause'],
+  stop: ['PUT', 'stop'],
   resume: ['PUT', 'resume'],
   restart: ['POST', 'restart?includeTasks=true'],
 } as const;
@@ -13,6 +14,7 @@ const STOP_POLL_MS = 250;
 const STOP_POLLS_MAX = 240;
 /** With any other `snapshot.mode`, Debezium may skip to the end of the database's log instead of reading the rows. */
 const SNAPSHOT_MODES: readonly string[] = ['initial', 'initial_only', 'always', 'when_needed'];
+const SNAPSHOT_TABLES = 'snapshot.include.collection.list';
 
 interface Status {
   readonly type: string;
@@ -107,10 +109,15 @@ export async function remove(connect: Connect, name: string): Promise<void> {
 export async function checkSnapshot(connect: Connect, name: string): Promise<void> {
   if ((await statusOf(connect, name))?.type !== 'source')
     throw invalid(`${name} is not a source connector, so it takes no snapshot`);
-  const mode = (await storedSettingsOf(connect, name))['snapshot.mode'] ?? 'initial';
+  const settings = await storedSettingsOf(connect, name);
+  const mode = settings['snapshot.mode'] ?? 'initial';
   if (!SNAPSHOT_MODES.includes(mode.trim().toLowerCase()))
     throw invalid(
       `With snapshot.mode=${mode}, ${name} could lose its position without reading the rows again. Set snapshot.mode=initial first.`,
+    );
+  if (settings[SNAPSHOT_TABLES]?.trim())
+    throw invalid(
+      `With ${SNAPSHOT_TABLES}, ${name} would lose its position in all tables, but read only the listed ones again. Remove that setting first.`,
     );
 }
 
@@ -128,7 +135,7 @@ async function waitUntilStopped(connect: Connect, name: string): Promise<string>
 /** Stops a source connector, deletes its offsets, and resumes it. */
 export async function snapshotAgain(connect: Connect, name: string): Promise<void> {
   await checkSnapshot(connect, name);
-  await requestConnect(connect, 'PUT', `${pathOf(name)}/stop`);
+  await control(connect, name, 'stop');
   try {
     const state = await waitUntilStopped(connect, name);
     await requestConnect(connect, 'DELETE', `${pathOf(name)}/offsets`);

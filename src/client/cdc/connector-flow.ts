@@ -18,7 +18,7 @@ const GROUP_SIZE_BYTES_MAX = 32_767;
 const MISSED_HEARTBEATS_MAX = 3;
 const SILENCE_MS_MIN = 60_000;
 /** A rebalance or a restart leaves tasks unassigned for a moment. */
-const TASK_START_MS_MAX = 60_000;
+export const TASK_START_MS_MAX = 60_000;
 /** How many offsets are read at the end of each partition. The last one may be a transaction marker. */
 const TAIL_OFFSETS = { own: 2, shared: 200 } as const;
 /** A source that writes in transactions may commit its heartbeats much later. */
@@ -220,15 +220,20 @@ async function hasRecordsSince(
   return false;
 }
 
+/** 0 if the source is not known to send heartbeats, and null if it stops after its snapshot. */
+export const heartbeatIntervalMsOf = ({ config }: Connector): number | null =>
+  config?.['snapshot.mode']?.toLowerCase() === 'initial_only'
+    ? null
+    : Math.max(0, Number(config?.['heartbeat.interval.ms']) || 0);
+
 /** A snapshot has no heartbeats, and a transform may route them elsewhere, so the source's other records count too. */
 async function heartbeatWarning(
   context: FlowContext,
   source: Connector,
   changedMs: number,
 ): Promise<string | null> {
-  const intervalMs = Number(source.config?.['heartbeat.interval.ms']);
-  const isStreaming = source.config?.['snapshot.mode']?.toLowerCase() !== 'initial_only';
-  if (!(intervalMs > 0 && isStreaming && isRunning(source))) return null;
+  const intervalMs = heartbeatIntervalMsOf(source);
+  if (!intervalMs || !isRunning(source)) return null;
   // On an idle MySQL server, Debezium sends a heartbeat only after 80% of this interval, by default a minute.
   const keepAliveMs = Number(source.config?.['connect.keep.alive.interval.ms']) || 0;
   const silenceMsMax = Math.max(MISSED_HEARTBEATS_MAX * intervalMs, keepAliveMs, SILENCE_MS_MIN);
@@ -252,7 +257,7 @@ async function heartbeatWarning(
   return `it has sent no heartbeat for ${age}, although heartbeat.interval.ms is ${intervalMs}`;
 }
 
-const isRunning = ({ failure, state }: Connector): boolean => state === 'RUNNING' && failure === null;
+export const isRunning = ({ failure, state }: Connector): boolean => state === 'RUNNING' && failure === null;
 
 /** After a worker has shut down, Connect by default waits five minutes before it reassigns the worker's tasks. */
 function taskWarning({ nowMs }: FlowContext, connector: Connector, changedMs: number): string | null {

@@ -6,6 +6,7 @@ import {
   MetadataResponse,
 } from '../../../protocol';
 import { counted } from '../../text/counted';
+import { visibleName } from '../../text/printable';
 import { listGroups } from '../admin/groups';
 import type { Cluster, Topic } from '../cluster';
 import { BrokerConnectionError, check, ResponseError } from '../errors';
@@ -23,7 +24,7 @@ import {
   statusesIn,
 } from './connect-state';
 import { type ConnectTopic, findConnectTopics, readRanges, type Search } from './connect-topics';
-import { flowWarning } from './connector-flow';
+import { flowWarning, TASK_START_MS_MAX } from './connector-flow';
 import { topicResolver } from './connector-topics';
 import { type Masker, maskerOf, publicConfig } from './secrets';
 
@@ -120,7 +121,7 @@ export async function readConnect(cluster: Cluster, options: ConnectOptions): Pr
   if (untriedCount > 0)
     problems.push(`Whether Connect uses them was not checked for ${counted(untriedCount, 'topic')}.`);
   const read = async <T>(role: ConnectTopic['role'], parse: (values: LatestValues) => Map<string, T>) => {
-    const all: { name: string; byConnector: Map<string, T> }[] = [];
+    const all: { name: string; byConnector: Map<string, T>; values: LatestValues }[] = [];
     for (const { isPartial, logs, name } of topics.filter((topic) => topic.role === role)) {
       const values = new LatestValues(STATE_BYTES / topics.length);
       const offsets = role === 'offsets' ? POSITION_OFFSETS : Number.POSITIVE_INFINITY;
@@ -134,11 +135,23 @@ export async function readConnect(cluster: Cluster, options: ConnectOptions): Pr
       });
       if (role !== 'offsets' && (isPartial || !isWhole || values.isFull))
         problems.push(`${name} could not be read in full, so connectors may be missing or out of date.`);
-      all.push({ name, byConnector: parse(values) });
+      all.push({ name, byConnector: parse(values), values });
     }
     return all;
   };
   const [statuses, configs] = [await read('status', statusesIn), await read('config', configsIn)];
+  const dueMs = (options.nowMs ?? Date.now()) - TASK_START_MS_MAX;
+  const stateless = configs.flatMap(({ byConnector, values }) =>
+    [...byConnector.keys()].filter(
+      (name) =>
+        values.values.get(`connector-${name}`)!.timestamp < dueMs &&
+        !statuses.some((topic) => topic.byConnector.get(name)?.own),
+    ),
+  );
+  if (stateless.length > 0)
+    problems.push(
+      `Connect has the settings of ${counted(stateless.length, 'connector')}, such as ${visibleName(stateless[0]!)}, whose state was not found in its status topic.`,
+    );
   const positions = options.positionsOf === undefined ? [] : await read('offsets', positionsIn);
   const knowsWorkers =
     statuses.length > 0 &&

@@ -1,7 +1,9 @@
 /** The connectors of Kafka Connect whose data does not flow. */
 import { remedyWith } from '../../telemetry/problem';
 import { type Command, optionWith, suggestedCommand } from '../../text/command-line';
+import { visibleName } from '../../text/printable';
 import type { Connector } from '../cdc/connect-state';
+import { heartbeatIntervalMsOf, isRunning } from '../cdc/connector-flow';
 import { readConnect } from '../cdc/connectors';
 import type { Check, Finding } from './check';
 import { checkConnectorTopics } from './connector-topics';
@@ -48,6 +50,13 @@ function* findingsOf({ failure, name, state, warning }: Connector): Generator<Fi
     };
 }
 
+/** Debezium stays RUNNING while it tries to reconnect, so without heartbeats an outage looks like an idle database. */
+const mayHideOutage = (connector: Connector): boolean =>
+  connector.kind === 'source' &&
+  isRunning(connector) &&
+  connector.config?.['connector.class']?.startsWith('io.debezium.') === true &&
+  heartbeatIntervalMsOf(connector) === 0;
+
 export async function checkConnectors(check: Check): Promise<void> {
   const { cluster, options } = check;
   if (options.lacksConnect) return;
@@ -57,5 +66,9 @@ export async function checkConnectors(check: Check): Promise<void> {
   else if (workers.length > 0)
     check.skipped("The connectors were not checked, because Connect's topics could not be read.");
   for (const connector of connectors) for (const finding of findingsOf(connector)) check.found(finding);
+  for (const { name } of connectors.filter(mayHideOutage))
+    check.skipped(
+      `Whether connector ${visibleName(name)} reaches its database was not checked, because it sets no heartbeat.interval.ms.`,
+    );
   await checkConnectorTopics(check, connectors);
 }

@@ -24,7 +24,7 @@ async function withRecord(cluster: Cluster, problem: Problem, access: Access): P
         cause: `${problem.cause} The next record has offset ${offset}.`,
         // An absolute offset, so that running the command twice skips no second record.
         ...remedyWith(
-          "Look for the error in the application's log, and make it handle the record. Only if the group can do without that record for good, stop it and run:",
+          "Look for the error in the application's log, and make it handle the record. Only if that log names this offset, and the group can do without the record for good, stop it and run:",
           ['group seek', [group], ['--to', offset + 1, `--topic=${topic}:${partition}`]],
         ),
       };

@@ -115,6 +115,7 @@ test('a file creates a connector or replaces its settings', async () => {
 
 test.each([
   ['pause', 'PUT /connectors/shop/pause'],
+  ['stop', STOP],
   ['resume', RESUME],
   ['restart', RESTART],
   ['delete', 'DELETE /connectors/shop'],
@@ -145,6 +146,7 @@ test.each([
 test.each([
   [STATUS, { type: 'sink' }, 'not a source connector', []],
   [CONFIG, { 'snapshot.mode': 'no_data' }, 'Set snapshot.mode=initial', []],
+  [CONFIG, { 'snapshot.include.collection.list': 'public.a' }, 'Remove that setting', []],
   [RESET, 500, 'shop may be left stopped', [STOP, RESET]],
 ])('a snapshot fails if %s returns %j', async (route, response, message, expected) => {
   responses[route] = response;

@@ -60,6 +60,35 @@ test.each([
   });
 });
 
+const DEBEZIUM = { 'connector.class': 'io.debezium.connector.postgresql.PostgresConnector' };
+
+test.each([
+  [DEBEZIUM, 'RUNNING', true],
+  [{ ...DEBEZIUM, 'heartbeat.interval.ms': '0' }, 'RUNNING', true],
+  [{ ...DEBEZIUM, 'heartbeat.interval.ms': '10000' }, 'RUNNING', false],
+  [{ ...DEBEZIUM, 'snapshot.mode': 'initial_only' }, 'RUNNING', false],
+  [DEBEZIUM, 'FAILED', false],
+  [{ 'connector.class': 'io.debezium.connector.jdbc.JdbcSinkConnector', topics: 't' }, 'RUNNING', false],
+  [{ 'connector.class': 'FileStreamSource' }, 'RUNNING', false],
+])('%j with a task that is %s may hide an outage: %s', async (properties, state, mayHide) => {
+  await startConnect();
+  await run('put', 'configs', `connector-c ${JSON.stringify({ properties })}`);
+  await putStatus('connector-c', 'RUNNING');
+  await putStatus('task-c-0', state);
+  expect((await check()).unchecked).toEqual(mayHide ? [expect.stringMatching(/c reaches its database/)] : []);
+});
+
+test('a connector that has had no state for a minute gets no all-clear', async () => {
+  await startConnect();
+  await run('put', 'configs', 'connector-c {"properties":{}}');
+  expect((await check()).unchecked).toEqual([]);
+  expect((await check('admin', 120_000)).unchecked).toEqual([
+    expect.stringMatching(/such as c, whose state/),
+  ]);
+  await putStatus('connector-c', 'RUNNING');
+  expect((await check('admin', 120_000)).unchecked).toEqual([]);
+});
+
 test('a rejected schema keeps its reason, and not the old schema that follows it', async () => {
   await startConnect();
   const details = `[{errorType:'TYPE_MISMATCH'}, {oldSchemaVersion: 1}, {oldSchema: '${'x'.repeat(2_000)}'}]`;

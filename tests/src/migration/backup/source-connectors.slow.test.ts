@@ -38,8 +38,8 @@ test.each([
   const output = await run(`restore @backup @restored${options}`);
   expect(output).toContain('source connectors went back: my shop, shop\n');
   expect(output.match(/pyralog connector .*/g)).toEqual([
-    "pyralog connector pause 'my shop'",
-    'pyralog connector pause shop',
+    "pyralog connector stop 'my shop'",
+    'pyralog connector stop shop',
   ]);
 });
 
