@@ -12,7 +12,7 @@ const AWKWARD_PASSWORD = `a "b" \\c;d,e='f' $(g) &é`;
 export const createAuthority = (release: Release): Promise<string> =>
   release.shell(`${NEW_CERTIFICATE} -subj /CN=authority -keyout ca.key -out ca.crt`);
 
-/** The certificate has only the names that release 0.4.0 required. */
+/** The certificate has only the names of the service and its pods. */
 export function issue(release: Release, subject: string, namespace = release.namespace): Promise<string> {
   const names = ['pyralog', '*.pyralog-headless'].map((name) => `DNS:${name}.${namespace}.svc.cluster.local`);
   return release.shell(`${NEW_CERTIFICATE} -subj /CN=${subject} -CA ca.crt -CAkey ca.key -keyout tls.key -out tls.crt \

@@ -61,7 +61,7 @@ export class InProcessClients {
   /** See `RunningBroker.connect`. */
   connect(nodeId: number, stream: Stream, caller: Caller): Promise<StreamHandler> {
     return new Promise((resolve, reject) => {
-      const fail = (reason: string): void => reject(new TunnelError('UNAVAILABLE', reason));
+      const fail = (reason: string): void => reject(new TunnelError(reason));
       if (this.#server === null) fail('this broker is stopping');
       else if (!IP_ADDRESS.test(caller.clientAddress))
         fail(`the caller's address ${JSON.stringify(caller.clientAddress)} is not an IP address`);

@@ -21,7 +21,7 @@ export interface Hello extends PeerIdentity {
   readonly formats: readonly [number, number];
   /** null: the node belongs to no cluster yet. */
   readonly clusterId: string | null;
-  /** Tells apart clusters with the same id: see `foundingOf`. Absent without a cluster, and in release 0.7.0. */
+  /** Tells apart clusters with the same id: see `foundingOf`. Absent without a cluster. */
   readonly founding?: string;
   /**
    * Number of this link among those that the process opened to the receiver; 0: it

@@ -1,6 +1,6 @@
 /**
- * Byte streams between brokers, multiplexed over their links. A tunnel is opened by a peer request, which a broker of
- * an older version rejects as unknown, and lasts at most as long as the contact in which it was opened.
+ * Byte streams between brokers, multiplexed over their links. A tunnel is opened by a peer request, and lasts at most
+ * as long as the contact in which it was opened.
  */
 import type { Host } from '../host/host';
 import { CHUNK_SIZE_BYTES_MAX, Tunnel, TunnelFrame } from './tunnel';
@@ -11,7 +11,7 @@ import {
   toAcceptorNotice,
   toOpenerNotice,
 } from './tunnel-messages';
-import type { PeerListener, PeerRequestError, Peers } from './types';
+import type { PeerListener, Peers } from './types';
 
 /** Tunnels that one broker may have open to another. */
 export const TUNNELS_PER_PEER_MAX = 1_000;
@@ -20,16 +20,9 @@ export const OPEN_HEADER_SIZE_BYTES_MAX = 16 * 1024;
 /** Chunks wait while more than this is unsent on the link, so that they do not delay replication for long. */
 const LINK_BACKLOG_BYTES_MAX = 4 * 1024 * 1024;
 
+/** A retry may succeed. */
 export class TunnelError extends Error {
   override readonly name = 'TunnelError';
-
-  /** @param code  `UNSUPPORTED`: the peer runs an older version. `UNAVAILABLE`: a retry may succeed. */
-  constructor(
-    readonly code: 'UNSUPPORTED' | 'UNAVAILABLE',
-    message: string,
-  ) {
-    super(message);
-  }
 }
 
 export interface TunnelsOptions {
@@ -81,15 +74,15 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
     // The size is checked here too, because a header is sent without waiting for room on the link.
     const reason = peers.peer(nodeId) === undefined ? 'there is no link to it' : checkSize(header);
     if (reason !== null) {
-      host.endOfTurn(() => done(new TunnelError('UNAVAILABLE', reason)));
+      host.endOfTurn(() => done(new TunnelError(reason)));
       return;
     }
     const id = ++this.#lastId;
     openCall.send(peers, nodeId, { id, header }, timeoutMs, (error, rejection) => {
       // The peer may still accept it.
       if (error?.code === 'TIMED_OUT') toAcceptorNotice.send(peers, nodeId, { kind: TunnelFrame.close, id });
-      if (error !== null) done(tunnelErrorOf(error));
-      else if (rejection !== null) done(new TunnelError('UNAVAILABLE', rejection));
+      if (error !== null) done(new TunnelError(error.message));
+      else if (rejection !== null) done(new TunnelError(rejection));
       else done(this.#create(nodeId, 'opened', id));
     });
   }
@@ -189,11 +182,3 @@ function checkSize({ length }: Buffer): string | null {
 function deliver(tunnels: ReadonlyMap<number, Tunnel> | undefined, frame: ReceivedFrame | null): void {
   if (frame !== null) tunnels?.get(frame.id)?.onFrame(frame.kind, frame.data);
 }
-
-const tunnelErrorOf = ({ isUnsupported, message }: PeerRequestError): TunnelError =>
-  isUnsupported
-    ? new TunnelError(
-        'UNSUPPORTED',
-        'it runs an older version that does not accept forwarded clients; upgrade it',
-      )
-    : new TunnelError('UNAVAILABLE', message);

@@ -114,7 +114,7 @@ export interface StopObstacle {
   readonly message: string;
   /** It needs the node even while all its replicas are healthy. */
   readonly isUnavoidable: boolean;
-  /** It stands for a `LinkFaultReport`, and names the metadata log so that older clients can show it. */
+  /** It stands for a `LinkFaultReport`, and has the metadata log as its partition. */
   readonly isLinkFault?: true;
 }
 
@@ -134,7 +134,7 @@ export interface VerifyRange {
   fromIndex: number;
   /** Exclusive. If omitted, the range ends after the entries that are committed now. */
   endIndex?: number | undefined;
-  /** No entry before the range is a transactional batch. Older brokers accept only strings in fields that they do not know. */
+  /** No entry before the range is a transactional batch. */
   before?: 'plain' | undefined;
   /** Continues the comparison of the derived state that an earlier step has begun. */
   session?: string | undefined;

@@ -124,7 +124,7 @@ function notesOf({ settings, state, sync }: MirrorDescription): readonly string[
     ['Settings that are not copied', sync.skippedKeys],
     ['Groups whose offsets wait for records that are not copied yet', sync.groupsBehind],
     ['Groups whose offsets are higher here than in the source', sync.groupsAhead],
-    ['Groups whose offsets were moved back here', sync.groupsRewound ?? []],
+    ['Groups whose offsets were moved back here', sync.groupsRewound],
     ['Groups with members in the source', sync.groupsInSource],
   ] as const;
   return [

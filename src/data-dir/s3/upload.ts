@@ -88,7 +88,7 @@ function uploadFolder(
     const present = await bucket.list('chunks/');
     if (![...chunkSizes].every(([hash, sizeBytes]) => present.get(hash) === sizeBytes))
       throw new RescueError(
-        'Chunks of this backup were deleted meanwhile, by a lifecycle rule or by the backup of an earlier release, or the server has lost them',
+        'Chunks of this backup were deleted meanwhile, for example by a lifecycle rule, or the server has lost them',
       );
     await checkOwner();
     checkAnnounced();

@@ -147,8 +147,8 @@ export class Seeding implements Reseeding {
   };
 
   /**
-   * For a broker in a cluster, which clients can already reach. A listener is preferred, because older brokers accept
-   * no clients over their links. Only a broker may skip offsets, though.
+   * For a broker in a cluster, which clients can already reach. A listener is preferred, because a weakly protected
+   * link carries no clients. Only a broker may skip offsets, though.
    *
    * @throws SeedError
    */

@@ -43,8 +43,8 @@ export interface SyncStatus {
   readonly groupsBehind: readonly string[];
   /** Their offsets here are higher than in the source. */
   readonly groupsAhead: readonly string[];
-  /** Their offsets were copied, and have since been moved back here. Older releases do not report them. */
-  readonly groupsRewound?: readonly string[];
+  /** Their offsets were copied, and have since been moved back here. */
+  readonly groupsRewound: readonly string[];
   /** They have members in the source. */
   readonly groupsInSource: readonly string[];
 }

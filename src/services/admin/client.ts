@@ -35,9 +35,8 @@ export function clientFor(
       );
       return takesTurns ? socket.takeTurns() : socket;
     } catch (error) {
-      const { code, message } = error as NodeJS.ErrnoException;
-      const reason = code === 'UNSUPPORTED' ? code : 'UNREACHABLE';
-      throw new BrokerConnectionError(reason, `Cannot reach broker ${nodeId}: ${message}`);
+      const { message } = error as Error;
+      throw new BrokerConnectionError('UNREACHABLE', `Cannot reach broker ${nodeId}: ${message}`);
     }
   };
   return new Cluster({ clientId, timeoutMs, dial, bootstrap: [inProcessEndpoint(broker.nodeId)] });

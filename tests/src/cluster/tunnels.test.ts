@@ -36,7 +36,7 @@ class End {
   }
 }
 
-/** Nodes 1 and 2 support tunnels; node 3 has no handlers for them, like an older version. */
+/** Nodes 1 and 2 support tunnels; node 3 has no handlers for them, like a node that is starting. */
 function setUp() {
   const tunnels = new Map<number, Tunnels>();
   const contactEvents: string[] = [];
@@ -147,14 +147,14 @@ test('many busy tunnels do not break the link by its backlog', () => {
 test('a peer rejects tunnels above the limit until one closes', () => {
   const { open } = setUp();
   const { ends, errors } = open({ count: TUNNELS_PER_PEER_MAX + 1 });
-  expect(errors).toMatchObject([{ code: 'UNAVAILABLE', message: expect.stringContaining('limit of 1000') }]);
+  expect(errors).toMatchObject([{ message: expect.stringContaining('limit of 1000') }]);
   ends[0]!.tunnel.destroy();
   expect(open().errors).toEqual([]);
 });
 
 test('a rejected tunnel reports the reason and leaves nothing open', () => {
   const { tunnels, open } = setUp();
-  expect(open({ header: 'x' }).errors).toMatchObject([{ code: 'UNAVAILABLE', message: 'rejected: x' }]);
+  expect(open({ header: 'x' }).errors).toMatchObject([{ message: 'rejected: x' }]);
   expect(tunnels.get(2)!.count).toBe(0);
 });
 
@@ -188,14 +188,14 @@ test.each([
   expect(contactEvents).toEqual([]);
 });
 
-test('a peer without tunnels keeps its link, and the opener gets UNSUPPORTED', () => {
+test('a peer without tunnels keeps its link, and the opener gets an error', () => {
   const { contactEvents, open } = setUp();
-  expect(open({ to: 3 }).errors).toMatchObject([{ code: 'UNSUPPORTED' }]);
+  expect(open({ to: 3 }).errors).toMatchObject([{ name: 'TunnelError' }]);
   expect(contactEvents).toEqual([]);
 });
 
 test('a tunnel to an unknown node is unavailable', () => {
-  expect(setUp().open({ to: 9 }).errors).toMatchObject([{ code: 'UNAVAILABLE' }]);
+  expect(setUp().open({ to: 9 }).errors).toMatchObject([{ name: 'TunnelError' }]);
 });
 
 test('the loss of a peer closes its tunnels and completes their writes', () => {
@@ -233,5 +233,5 @@ test('a tunnel that the peer accepts after the timeout is closed', () => {
   const done = jest.fn();
   tunnels.get(1)!.open(2, Buffer.alloc(0), 0, done);
   cluster.advance(100);
-  expect([done.mock.calls, accepted]).toMatchObject([[[{ code: 'UNAVAILABLE' }]], [{ isClosed: true }]]);
+  expect([done.mock.calls, accepted]).toMatchObject([[[{ name: 'TunnelError' }]], [{ isClosed: true }]]);
 });

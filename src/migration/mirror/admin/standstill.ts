@@ -20,7 +20,7 @@ export function obstacleOf({ partitions, sync }: MirrorDescription): string | nu
   // It may commit at longer intervals than the quiet time.
   if (sync.groupsInSource.length > 0)
     return `group ${sync.groupsInSource[0]} has members in the source: stop them, or leave it out of --groups`;
-  if (sync.groupsRewound?.length)
+  if (sync.groupsRewound.length > 0)
     return `group ${sync.groupsRewound[0]} was moved back here: let it catch up, or leave it out of --groups`;
   return partitions.length < sync.partitionCount
     ? 'some partitions of the source do not exist here yet'

@@ -86,7 +86,7 @@ export interface Streams extends CdcStreams {
 }
 
 export interface Gathered {
-  /** Brokers that did not respond or are too old, so that their part is missing. */
+  /** Brokers that did not respond, so that their part is missing. */
   missingBrokers: number[];
 }
 
@@ -696,7 +696,7 @@ export interface BrokerSummary {
     diskTotalBytes: number;
     diskFreeBytes: number;
   } | null;
-  /** null as `status` is, and for a broker of an earlier release. */
+  /** null whenever `status` is. */
   memory: {
     tables: readonly {
       name: string;

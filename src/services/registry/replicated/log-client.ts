@@ -59,13 +59,8 @@ export class LogClient {
       if (leaderId === nodeId) return schemaLog.serve(nodeId, request, resolve);
       logCall.send(schemaLog.peers!, leaderId, request, timeoutMs, (error, result) => {
         if (error === null) return resolve(result);
-        const message = `Broker ${leaderId} leads ${PARTITION}, and ${error.isUnsupported ? 'must be upgraded to store schemas' : 'is out of reach'}`;
-        reject(
-          new (error.isUnsupported ? RegistryError : TransientError)(
-            RegistryErrorCode.FORWARDING_FAILED,
-            message,
-          ),
-        );
+        const message = `Broker ${leaderId} leads ${PARTITION}, and is out of reach`;
+        reject(new TransientError(RegistryErrorCode.FORWARDING_FAILED, message));
       });
     });
     const { errorCode } = response;

@@ -51,8 +51,7 @@ export interface InstanceRequest {
   readonly operation: Operation | 'delete';
   readonly query: string;
   readonly accept: string;
-  /** Absent in a request from a broker of an older version. */
-  readonly clientAddress?: string;
+  readonly clientAddress: string;
   /** The same for all reads of one event stream. */
   readonly streamId?: string;
   readonly lastEventId?: string | undefined;
@@ -161,7 +160,7 @@ export class Instance {
 
   /** The brokers see the address that created the instance, so they cannot apply the host ACLs of another one. */
   checkAddress({ clientAddress }: InstanceInput, type: 'group' | 'topic', names: readonly string[]): void {
-    if (clientAddress === undefined || clientAddress === this.caller.clientAddress) return;
+    if (clientAddress === this.caller.clientAddress) return;
     const permissions = this.context.permissionsOf({ ...this.caller, clientAddress });
     for (const name of new Set(names)) {
       const denial = readDenial(permissions, type, name);

@@ -139,6 +139,7 @@ test('a read moves its consumer exactly if it returns the records, whenever its 
     operation: 'read' as const,
     query: '',
     accept: '',
+    clientAddress: '127.0.0.1',
     isForwarded: false,
     body: Buffer.from(assignment('t')),
     memory: context.memory.open('a'),
@@ -171,6 +172,7 @@ describe('the event stream of an instance', () => {
       operation,
       query: '',
       accept: '',
+      clientAddress: '127.0.0.1',
       isForwarded: false,
       body: Buffer.from(JSON.stringify(body) ?? ''),
       memory,
@@ -312,7 +314,7 @@ describe('the instances of three brokers', () => {
     const memory = contexts[node]!.memory.open('a');
     return nodes[node]!.run(
       instanceKey(callerOf(), 'g', 'i'),
-      { operation, query, accept: '' },
+      { operation, query, accept: '', clientAddress: '127.0.0.1' },
       Buffer.from(body),
       signal,
       { memory, checkCredentials: async () => {} },

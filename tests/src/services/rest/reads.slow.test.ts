@@ -170,6 +170,7 @@ const inputOf = (more: Partial<InstanceInput> = {}): InstanceInput => ({
   operation: 'read',
   query: '',
   accept: '',
+  clientAddress: '127.0.0.1',
   isForwarded: false,
   body: Buffer.from(JSON.stringify(ASSIGNMENT)),
   memory: rest.memory.open('a'),
@@ -287,7 +288,6 @@ describe('an instance', () => {
     ['read', '127.0.0.2', 'topic', 'No Read permission on topic t'],
     ['read', '127.0.0.2', 'group', '[]'],
     ['read', '127.0.0.1', 'topic', '[]'],
-    ['read', undefined, 'topic', '[]'],
     ['commit', '127.0.0.2', 'topic', 'No Read permission on topic t'],
     ['commit', '127.0.0.2', 'group', 'No Read permission on group g'],
   ] as const)(
@@ -296,7 +296,7 @@ describe('an instance', () => {
       rest.permissions = { ...NO_RIGHTS, may: (_operation, type) => type !== Resource[denied] };
       const response = (await assigned('requestWaitMs=0')).run(
         operation,
-        inputOf({ body: Buffer.alloc(0), ...(clientAddress && { clientAddress }) }),
+        inputOf({ body: Buffer.alloc(0), clientAddress }),
       );
       expect(
         await response.then(
@@ -340,10 +340,16 @@ describe('the instances of a broker', () => {
     operation: InstanceInput['operation'],
     { key = KEY, body = '', signal = new AbortController().signal } = {},
   ) =>
-    consumers.run(key, { operation, query: '', accept: '' }, Buffer.from(body), signal, {
-      memory: rest.memory.open('a'),
-      checkCredentials: async () => {},
-    });
+    consumers.run(
+      key,
+      { operation, query: '', accept: '', clientAddress: '127.0.0.1' },
+      Buffer.from(body),
+      signal,
+      {
+        memory: rest.memory.open('a'),
+        checkCredentials: async () => {},
+      },
+    );
 
   test('forward a request with time for a read, a join and a broker, and leave no listener', async () => {
     const { signal } = new AbortController();

@@ -24,6 +24,7 @@ const SYNC: SyncStatus = {
   offsetsChecksum: 7,
   groupsBehind: [],
   groupsAhead: [],
+  groupsRewound: [],
   groupsInSource: [],
 };
 const STATUS: PartitionStatus = {

@@ -125,8 +125,8 @@ describe('the client of the log', () => {
   test.each([
     [-1, false, /^transient 50004/],
     [2, false, /^transient 50003 .*out of reach/],
-    [2, true, /^final 50003 .*must be upgraded/],
-  ])('fails with leader %i (too old: %s) as %s', async (leaderId, isUnsupported, expected) => {
+    [2, true, /^transient 50003 .*out of reach/],
+  ])('fails with leader %i (still starting: %s) as %s', async (leaderId, isUnsupported, expected) => {
     const request = (...all: ((error: object) => void)[]) => all.at(-1)!({ isUnsupported });
     expect(
       await outcomeOf(connect({ leadership: () => ({ leaderId }) }, { peers: { request } }).send()),
