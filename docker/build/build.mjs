@@ -115,13 +115,17 @@ function bundleLibraries(outdir, [bundle, names]) {
   });
 }
 
-/** Puts pino and its dependencies into the bundles: loading their 30 files takes a tenth of the startup time. */
-const inlinePino = {
-  name: 'inline-pino',
+/**
+ * Puts pino and its dependencies into the bundles: loading their 30 files takes a tenth of the startup time. Of diff, the
+ * commands need too little for a dependency.
+ */
+const inlineLibraries = {
+  name: 'inline-libraries',
   setup({ onResolve }) {
     onResolve({ filter: /^[^.]/ }, ({ path, importer }) => {
       const isInlined =
-        path === 'pino' || (PACKAGE_FOLDER.test(relative(root, importer)) && !module.isBuiltin(path));
+        /^(?:pino$|diff\/)/.test(path) ||
+        (PACKAGE_FOLDER.test(relative(root, importer)) && !module.isBuiltin(path));
       return isInlined ? { path: module.createRequire(importer).resolve(path) } : null;
     });
   },
@@ -190,7 +194,7 @@ async function buildCode(outdir) {
   // A feature contains the devDependencies that it imports.
   const external = ['bundle:*', ...Object.keys(require('../../package.json').dependencies)];
   const features = await buildFeatures({ ...options, external, plugins: [linkJose, linkLibraries] });
-  const plugins = [linkJose, linkLibraries, features.plugin, linkBundles, inlinePino];
+  const plugins = [linkJose, linkLibraries, features.plugin, linkBundles, inlineLibraries];
   const results = [
     await build({ ...options, entryPoints: BUNDLES, external: ['bundle:*'], plugins }),
     ...features.results,
