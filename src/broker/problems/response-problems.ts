@@ -25,7 +25,7 @@ const PERSISTENT = {
 /** The usual cause and remedy of the error would mislead. */
 const INJECTED = {
   cause: 'A test has injected this error as a fault.',
-  remedy: 'If that is not intended, remove the fault: `pyralog test faults` lists it.',
+  remedy: 'If that is not intended, remove the fault with the test controls.',
 };
 
 /** Tools send these to find out what exists and what the broker supports. */
