@@ -12,7 +12,7 @@ const BATCH_COUNT = 4;
 /** Records the synchronous reads of segments, and holds the others while `isStalled`. */
 function watchSegmentReads() {
   const disk = { isStalled: false, blockingCount: 0, held: [] as (() => void)[] };
-  const { open, read, readSync } = fs;
+  const { close, open, read, readSync } = fs;
   const paths = new Map<number, string>();
   const isOfTopic = (descriptor: number): boolean => paths.get(descriptor)?.endsWith('.data') === true;
   jest.spyOn(fs, 'open').mockImplementation(((path: string, ...rest: unknown[]) => {
@@ -23,6 +23,11 @@ function watchSegmentReads() {
     };
     Reflect.apply(open, fs, [path, ...rest, opened]);
   }) as never);
+  // The next file gets the same descriptor, also if it is opened synchronously.
+  jest.spyOn(fs, 'close').mockImplementation((descriptor, done) => {
+    paths.delete(descriptor);
+    close(descriptor, done);
+  });
   jest.spyOn(fs, 'readSync').mockImplementation(((...args: [number]) => {
     if (isOfTopic(args[0])) disk.blockingCount++;
     return Reflect.apply(readSync, fs, args);

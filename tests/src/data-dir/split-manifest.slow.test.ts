@@ -53,7 +53,7 @@ test('the backup of a running broker with a split manifest knows all producers',
     await writeNumbers(broker.bootstrapServers, 'filler', () => versionOf(data) === 1, 50_000);
     expect(await backUp(data, copy)).toMatchObject({ isWhole: true, foreign: [] });
     await broker.stop();
-    expect([versionOf(data), versionOf(copy)]).toEqual([1, 2]);
+    expect([versionOf(data), versionOf(copy)]).toEqual([2, 2]);
 
     broker = await Broker.start({ config, storage: { directory: copy } });
     await writeNumbers(broker.bootstrapServers, 't', (count) => count < 1);

@@ -53,6 +53,7 @@ test('status and health name partitions with one copy until topic alter has adde
     topic: 't',
     partition: 2,
     effect: 'one-copy',
+    awaitsLostDisk: false,
     reason: 'one-replica',
     message: 'replication factor 1',
   });

@@ -5,7 +5,7 @@ import { shown } from '../../../support/partition-world';
 import { ReusedFrames } from '../../../support/reused-frames';
 
 test.each([1, 2, 3, 4, 5, 6])(
-  'a leader releases every frame, and never reuses one that it sends (seed %i)',
+  'a leader reuses every frame, but only after its followers have it (seed %i)',
   (seed) => {
     const random = new SeededRandom(seed);
     const cluster = new PartitionCluster();
@@ -13,13 +13,14 @@ test.each([1, 2, 3, 4, 5, 6])(
     cluster.create(0, { replicas, config: topicConfig() });
     const leader = cluster.elected();
     const frames = new ReusedFrames();
+    let textLength = 0;
     const appends = Array.from({ length: 30 }, () => {
       cluster.node(random.pick(replicas)).machine.disk.faults.latencyMs = random.pick([0.1, 20]);
       cluster.pass(random.pick([0, 1, 30]));
       const acks = random.pick([0, 1, -1] as const);
-      const batch = textBatch(`k=${'x'.repeat(random.pick([10, 5_000, 50_000]))}`);
-      return frames.lend(batch, ({ lease, records }) => ({
-        isLarge: records.length > 1000,
+      const text = 'x'.repeat(random.pick([10, 5_000, 50_000]));
+      textLength += text.length;
+      return frames.lend(textBatch(`k=${text}`), ({ lease, records }) => ({
         records,
         response: cluster.request(leader, records, { acks, lease }),
       }));
@@ -29,9 +30,9 @@ test.each([1, 2, 3, 4, 5, 6])(
       appends.map((_, at) => `NONE ${at}`),
     );
     expect(frames.usedSizeBytes).toBe(0);
-    // Small batches are copied for the followers.
-    const intact = appends.filter(({ isLarge }) => isLarge).map(({ records }) => records.includes('xxxx'));
-    expect(new Set(intact)).toEqual(new Set([replicas.length > 1]));
+    expect(appends.filter(({ records }) => records.includes('xxxx'))).toHaveLength(0);
+    const committed = replicas.map((id) => cluster.committed(id));
+    expect([new Set(committed).size, committed[0]!.replace(/[^x]/g, '').length]).toEqual([1, textLength]);
   },
 );
 
@@ -60,25 +61,20 @@ test.each(Array.from({ length: 24 }, (_, at) => at + 1))(
   },
 );
 
-test('a frame is not reused if the leader sends its batch and steps down in the same turn', () => {
+test('a follower gets an intact batch if the leader sends it and steps down in the same turn', () => {
   const cluster = new PartitionCluster();
   cluster.create();
   const leader = cluster.elected();
   cluster.pass(100);
   const frames = new ReusedFrames();
-  const records = frames.lend(textBatch(`k=${'x'.repeat(5_000)}`), (frame) => {
-    cluster.request(leader, frame.records, frame);
-    return frame.records;
-  });
+  const text = `k=${'x'.repeat(5_000)}`;
+  frames.lend(textBatch(text), (frame) => cluster.request(leader, frame.records, frame));
   const node = leader.membership.node!;
   node.transferLeadership(cluster.node(2).replicaId);
   node.stepDown();
   cluster.pass(3000);
-  expect([cluster.replica(2).endOffset, frames.usedSizeBytes, records.includes('xxxx')]).toEqual([
-    1,
-    0,
-    true,
-  ]);
+  expect([cluster.replica(2).endOffset, frames.usedSizeBytes]).toEqual([1, 0]);
+  expect(cluster.committed(2)).toContain(text);
 });
 
 test('a fenced leader releases the frames that it has not synced', () => {

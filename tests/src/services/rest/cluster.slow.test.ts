@@ -121,7 +121,9 @@ const withHeaders = { headers: Array(10).fill({ name: 'h' }) };
 test.each<[string, string, string, number]>([
   ['a list of records', '/topics/w', list(640, {}), 295],
   ['their headers', '/topics/w', list(64, withHeaders), 128],
-  ['the values of a small record', '/topics/w', list(1, { value: Array(1_000).fill(0) }), 168],
+  ['no values that it only copies', '/topics/w', list(1, { value: Array(1_000).fill(0) }), 0],
+  // A record with an unusual field is parsed.
+  ['the values of a small record', '/topics/w', list(1, { value: Array(1_000).fill(0), other: 1 }), 168],
   [
     'the parts of a large record',
     '/topics/w',
