@@ -237,7 +237,15 @@ export interface CpuQuota {
   readonly throttledPeriods: number;
 }
 
-export interface Host {
+/** Lets a host time its background work. */
+export interface LoadEvents {
+  /** Clients are waiting for elections. Called for each partition. */
+  readonly onFailover?: (() => void) | undefined;
+  /** Partitions have work for the end of this turn of the event loop. An idle broker has none. */
+  readonly onPartitionTurn?: (() => void) | undefined;
+}
+
+export interface Host extends LoadEvents {
   readonly monotonic: MonotonicClock;
   readonly brokerTime: BrokerTime;
   readonly random: Random;
@@ -263,8 +271,6 @@ export interface Host {
   /** null or absent without a quota. It may change at any time. Each call reads several files of the kernel. */
   cpuQuota?(): CpuQuota | null;
   readonly processUsage?: ProcessUsage | undefined;
-  /** Clients are waiting for elections: the host should postpone its background work. Called for each partition. */
-  readonly onFailover?: (() => void) | undefined;
   /**
    * Calls `run` at the end of this turn of the event loop (setImmediate). Group commit uses it to collect
    * writes.

@@ -10,7 +10,7 @@ import { closeToOthers } from '../data-dir/file-access';
 import { syncDirectory } from '../data-dir/files';
 import { storeDirectory } from '../data-dir/location';
 import { readIdFloors, readRewindMark, saveIdFloors } from '../data-dir/rewind';
-import type { Host } from '../host/host';
+import type { LoadEvents } from '../host/host';
 import type { IdFloors } from '../host/id-floors';
 import { lockDirectory } from '../host/node/directory-lock';
 import { monotonicMs, nodeHost } from '../host/node/host';
@@ -37,10 +37,10 @@ export async function startInDirectory(
     readonly directory: string;
     /** They apply only if the directory is new. */
     readonly initialFloors?: IdFloors | undefined;
-  } & Pick<Host, 'onFailover'> &
-    Omit<BrokerOptions, 'host'>,
+    readonly loadEvents?: LoadEvents | undefined;
+  } & Omit<BrokerOptions, 'host'>,
 ): Promise<DirectoryBroker> {
-  const { directory: _directory, initialFloors, onFailover, ...rest } = options;
+  const { directory: _directory, initialFloors, loadEvents, ...rest } = options;
   const directory = storeDirectory(resolve(options.directory));
   await makeDirectory(directory);
   const lock = await lockDirectory(directory).catch((error: unknown) => {
@@ -57,7 +57,7 @@ export async function startInDirectory(
       await saveIdFloors(directory, initialFloors);
     const idFloors = await idFloorsOf(directory, rest.logger);
     const disk = nodeDisk(directory, monotonicMs, rest.config.descriptors.segmentFiles);
-    const host = { ...nodeHost(disk, rest.config.memory), idFloors, onFailover };
+    const host = { ...nodeHost(disk, rest.config.memory), idFloors, ...loadEvents };
     broker = await startBroker({ host, ...rest });
   } catch (error) {
     lock.release();

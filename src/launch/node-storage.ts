@@ -1,7 +1,7 @@
 /** Starts a broker in memory or on a directory, for `pyralog start` and `Broker.start` alike. */
 import { MemoryDisk } from '../../storage';
 import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
-import type { Host } from '../host/host';
+import type { LoadEvents } from '../host/host';
 import type { IdFloors } from '../host/id-floors';
 import { type MemoryPlan, storageGrowthBytes } from '../host/memory-plan';
 import { nodeHost } from '../host/node/host';
@@ -39,8 +39,10 @@ export interface StoredBroker extends RunningBroker {
   readonly directory?: string;
 }
 
-type StartOptions = Omit<BrokerOptions, 'host'> &
-  Pick<Host, 'onFailover'> & { readonly initialFloors?: IdFloors | undefined };
+type StartOptions = Omit<BrokerOptions, 'host'> & {
+  readonly initialFloors?: IdFloors | undefined;
+  readonly loadEvents?: LoadEvents | undefined;
+};
 
 export function startOn(
   storage: MemoryStorage | { readonly directory: string },
@@ -52,10 +54,10 @@ export function startOn(
 
 async function startInMemory(
   disk: MemoryDisk,
-  { initialFloors, onFailover, ...options }: StartOptions,
+  { initialFloors, loadEvents, ...options }: StartOptions,
 ): Promise<RunningBroker> {
   const running = await startBroker({
-    host: { ...nodeHost(disk, options.config.memory), idFloors: initialFloors, onFailover },
+    host: { ...nodeHost(disk, options.config.memory), idFloors: initialFloors, ...loadEvents },
     ...options,
   });
   const stop = async (): Promise<void> => {

@@ -4,6 +4,7 @@ import { freeCompilerJobs, openCollectorFlag, setProcessMemory } from '../../../
 import type { MemoryPlan } from '../../host/memory-plan';
 import type { Logger } from '../../telemetry/logger';
 import { afterEachCollection, HeapGrowth, YoungGrowth } from './heap-growth';
+import type { V8Flags } from './v8-flags';
 
 const MIB = 1024 * 1024;
 const V8_DEFAULTS = { percent: 0, factor: 2 } as const;
@@ -18,16 +19,18 @@ const youngBytes = (): number =>
  * collected a heap of 10 MB eight times a second. Here both generations grow as `heap-growth.ts` decides.
  *
  * @param brokers  The number of brokers in the process, each of which has `plan`.
- * @returns A function that runs another under V8's default flags.
  */
-export function tuneCollector(plan: MemoryPlan, brokers: number, logger: Logger): (run: () => void) => void {
+export function tuneCollector(flags: V8Flags, plan: MemoryPlan, brokers: number, logger: Logger): void {
   const [totalBytes, heapBytes] = [brokers * plan.totalBytes, brokers * plan.heapBytes];
   setProcessMemory(totalBytes);
   const [old, young] = [new HeapGrowth(heapBytes), new YoungGrowth(totalBytes)];
-  const setPercent = openCollectorFlag('heap-growing-percent', old.percent);
-  const setFactor = openCollectorFlag('semi-space-growth-factor', young.factor);
-  const freeJobs = totalBytes < ROOMY_BYTES ? freeCompilerJobs : null;
-  freeJobs?.('at once');
+  const open = (name: string, standard: number, initial: number): ((value: number) => void) | null => {
+    const apply = openCollectorFlag(name, initial);
+    return apply && flags.add(apply, standard, initial);
+  };
+  const setPercent = open('heap-growing-percent', V8_DEFAULTS.percent, old.percent);
+  const setFactor = open('semi-space-growth-factor', V8_DEFAULTS.factor, young.factor);
+  if (totalBytes < ROOMY_BYTES) flags.add(freeCompilerJobs, 'when idle')('at once');
   if ((setPercent === null || setFactor === null) && getHeapStatistics().heap_size_limit > totalBytes / 2) {
     const options = `--max-old-space-size=${Math.floor(heapBytes / MIB)} --max-semi-space-size=${Math.ceil(young.bytesMax / MIB / 2)}`;
     logger.warn(
@@ -43,13 +46,4 @@ export function tuneCollector(plan: MemoryPlan, brokers: number, logger: Logger)
       if (young.isLimited && young.maybeAdjust(youngBytes())) setFactor?.(young.factor);
     },
   );
-  return (run) => {
-    setPercent?.(V8_DEFAULTS.percent);
-    setFactor?.(V8_DEFAULTS.factor);
-    freeJobs?.('when idle');
-    run();
-    freeJobs?.('at once');
-    setPercent?.(old.percent);
-    setFactor?.(young.factor);
-  };
 }

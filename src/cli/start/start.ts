@@ -3,7 +3,6 @@
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { addressText } from '../../../protocol';
-import { setCompilerFlags } from '../../../protocol/batch';
 import { isBug } from '../../base/is-bug';
 import type { BrokerOptions, RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
@@ -14,7 +13,6 @@ import { ApiPorts, type WithApis } from '../../launch/apis';
 import { onFreePorts, startTogether } from '../../launch/cluster-start';
 import { loadConsole, loadRecordSchemas } from '../../launch/console';
 import { newMemoryStorage, type StoredBroker, startOn } from '../../launch/node-storage';
-import { optimizerPause } from '../../launch/optimizer-pause';
 import type { Seeding } from '../../launch/seed/seeding';
 import { adminHostOf } from '../../services/admin/auth';
 import { consolePolicyOf, lostLoginWarning, openConnectWarning } from '../../services/admin/console-policy';
@@ -40,12 +38,14 @@ import { defaultsToLoopback, LOOPBACK_NOTICE } from './default-host';
 import { checkDemo, withDemo } from './demo-options';
 import { logLevelOf } from './log-level';
 import { checkMemory } from './memory-limit';
+import { openOptimizer } from './optimizer';
 import { OtherProcesses, obeyFirst, ownIndex, reportServing } from './processes';
 import { httpUrl, logStreamOf, readyLine } from './ready';
 import { serviceOf, startService } from './service';
 import type { ServiceArguments } from './service-arguments';
 import { isHangupIgnored, isRunByNpm, type Launch, ParentWatch, StopRequests } from './stop-signals';
 import { hasLiveClients, isOpenToAll, withTestControls } from './test-controls';
+import { V8Flags } from './v8-flags';
 
 /**
  * A longer start opens the admin port early, to report the process as alive but not ready;
@@ -87,10 +87,11 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
     const logLevel = logLevelOf(options.logLevel, process.env);
     levels.setLevel(ROOT_LOGGER, logLevel);
     const service = serviceOf(args, process.env, logger);
+    const flags = new V8Flags();
     if (service !== null) {
-      const withDefaultFlags = tuneCollector(nodeMemoryPlan(), 1, logger);
+      tuneCollector(flags, nodeMemoryPlan(), 1, logger);
       serving([await startService(service, args, process.env, logger)]);
-      return saveCode(codeCache, withDefaultFlags);
+      return saveCode(codeCache, flags);
     }
     const environment = containerSettings(options, process.env, logger);
     const all = readConfigs(options, environment, index === 0 ? logger : null);
@@ -99,7 +100,7 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
     if (index === 0)
       for (const line of unreadVariables(process.env, all[0]!.config, remedy)) logger.warn(line);
     const memoryLine = checkMemory(all[0]!.config, options.processes, index === 0 ? logger : null);
-    const withDefaultFlags = tuneCollector(all[0]!.config.memory, options.nodes ?? 1, logger);
+    tuneCollector(flags, all[0]!.config.memory, options.nodes ?? 1, logger);
     checkDemo(options, all[0]!.config);
     const importData =
       index === 0 && !options.memory
@@ -122,7 +123,7 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
     await importData?.();
     const apiPorts = new ApiPorts(all.map(({ config }) => config));
     const nodeOptions = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
-    const onFailover = optimizerPause(nodeOptions, setCompilerFlags);
+    const optimizer = openOptimizer(nodeOptions, flags);
     const initialFloors = seeding?.initialFloors(
       first,
       configs.map(({ config }) => config.nodeId),
@@ -139,7 +140,11 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
       const own = configs.length === 1 ? sink : sink.child({ node: config.nodeId });
       const shared = { logger: own, logLevel, controls: controls ?? undefined };
       const startBroker = (all: Omit<BrokerOptions, 'host'>): Promise<StoredBroker> =>
-        startOn(memories?.[at] ?? { directory: config.logDir }, { initialFloors, onFailover, ...all });
+        startOn(memories?.[at] ?? { directory: config.logDir }, {
+          initialFloors,
+          loadEvents: optimizer?.events,
+          ...all,
+        });
       return apiPorts.startWithApis(startBroker, { config, ...shared, ...more });
     };
     const startAll = (
@@ -207,7 +212,8 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
     if (hasFailed) return;
     if (options.demo) await startDemo(() => brokers[0]!, logger);
     if (options.readyJson) await print(readyLine(started, adminServer, process.pid, configs[0]!.warnings));
-    saveCode(codeCache, withDefaultFlags);
+    saveCode(codeCache, flags);
+    optimizer?.watchLoad();
     // Data in memory ends with the process, so a graceful shutdown would only make the caller wait.
     void inputEnd?.then(() => (options.memory ? exit(0) : stop('Standard input has closed', 1, 'event')));
   } catch (error) {
@@ -216,9 +222,9 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
 }
 
 /** Features were loaded under the current flags, and this bundle under the defaults. */
-function saveCode(cache: CodeCache | undefined, withDefaultFlags: (run: () => void) => void): void {
+function saveCode(cache: CodeCache | undefined, flags: V8Flags): void {
   cache?.save();
-  if (cache?.hasMisses) withDefaultFlags(() => cache.save());
+  if (cache?.hasMisses) flags.withDefaults(() => cache.save());
 }
 
 /** Resolves also if the reader has gone. */

@@ -1,5 +1,6 @@
 import { processMemoryBytes } from '../../../../protocol/batch';
 import { tuneCollector } from '../../../../src/cli/start/collector';
+import { V8Flags } from '../../../../src/cli/start/v8-flags';
 import { DEFAULT_MEMORY_PLAN } from '../../../../src/host/memory-plan';
 import { lineLogger } from '../../../support/fixtures';
 import { FACTOR, MIB, PERCENT, ScriptedV8 } from './scripted-v8';
@@ -11,12 +12,16 @@ beforeEach(() => {
 afterEach(() => v8.restore());
 
 /** For two brokers, whose heaps have 100 MiB together. */
-const tune = (totalMib: number, log: string[] = []) =>
+const tune = (totalMib: number, log: string[] = []) => {
+  const flags = new V8Flags();
   tuneCollector(
+    flags,
     { ...DEFAULT_MEMORY_PLAN, totalBytes: (totalMib / 2) * MIB, heapBytes: 50 * MIB },
     2,
     lineLogger(log),
   );
+  return (run: () => void) => flags.withDefaults(run);
+};
 
 test.each([
   [256, 1],
