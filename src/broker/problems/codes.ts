@@ -32,6 +32,7 @@ export const OWN_CODES: Readonly<Record<string, Readonly<Record<string, string>>
     'expired-on-arrival': 'Records have timestamps so old that retention deletes them at once.',
     'frequent-rebalances': 'A group keeps rebalancing.',
     'group-behind': 'A group with members has not read a record that is more than an hour old.',
+    'group-stopped': 'All members have left a group in the last day, and records wait for it.',
     'idle-members': 'A group has more members than partitions.',
     'member-delays-rebalance': 'A rebalance waits for a connected member that has not joined it.',
     'member-disconnected': 'A group waits for a member that has disconnected without leaving.',

@@ -9,7 +9,7 @@ import { clientProblems } from '../status/client-problems';
 import { checkHttpLogins, checkOutages, checkResources, checkSizeCap } from './brokers';
 import type { Check, CheckOptions } from './check';
 import { checkConnectors } from './connectors';
-import { checkLag, checkRebalances } from './groups';
+import { checkLag, checkRebalances, checkStoppedGroups } from './groups';
 
 export interface Checked {
   /** Errors first. Among equals, what may cause the others comes first: brokers, connectors, and then clients. */
@@ -50,6 +50,7 @@ export async function checkCluster(cluster: Cluster, ofCaller: CheckOptions): Pr
     cluster,
     options,
     groups: groups.filter(({ members }) => members > 0),
+    emptyGroups: groups.filter(({ members }) => members === 0),
     found(finding) {
       if (!outages?.silencedCodes.includes(finding.code)) found.push(currentProblem(options.nowMs, finding));
     },
@@ -78,6 +79,7 @@ export async function checkCluster(cluster: Cluster, ofCaller: CheckOptions): Pr
     connectors: checkConnectors,
     'deleted records': checkSizeCap,
     'lags of groups': checkLag,
+    'stopped groups': checkStoppedGroups,
     rebalances: checkRebalances,
     'HTTP logins': checkHttpLogins,
   };

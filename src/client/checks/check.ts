@@ -19,6 +19,7 @@ export interface Check {
   readonly options: CheckOptions;
   /** Those that have members. */
   readonly groups: readonly GroupReport[];
+  readonly emptyGroups: readonly GroupReport[];
   found(finding: Finding): void;
   /** Something may be wrong without being listed. @param sentence  Says what was not checked, and why. */
   skipped(sentence: string): void;

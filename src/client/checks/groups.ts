@@ -1,4 +1,4 @@
-/** The problems of groups that no request shows. Groups without members are left out, because no consumer waits for them. */
+/** The problems of groups that no request shows. */
 import { remedyWith } from '../../telemetry/problem';
 import { optionWith } from '../../text/command-line';
 import { counted } from '../../text/counted';
@@ -14,6 +14,7 @@ const RECENT_MS = 5 * 60_000;
 const REBALANCES_MIN = 4;
 /** Each costs a request. */
 const LOOK_UPS_MAX = 200;
+const STOPPED_LOOK_UPS_MAX = 20;
 
 const about = (group: string, lead: string) =>
   ({
@@ -81,6 +82,31 @@ export async function checkLag(check: Check): Promise<void> {
       ),
       code: 'group-behind',
       cause: `The group is more than ${age} behind.`,
+    });
+  }
+}
+
+/** Only a note, because the broker cannot tell a consumer that has crashed from one that has finished its work. */
+export async function checkStoppedGroups({ cluster, emptyGroups, found, options }: Check): Promise<void> {
+  const waiting = new Map(
+    emptyGroups.filter(({ unread }) => unread.length > 0).map((one) => [one.group, one]),
+  );
+  if (waiting.size === 0) return;
+  // Most empty groups of an old broker were given up long ago. A classic group logs a departure as a rebalance.
+  const { events } = await gatherEvents(cluster, { kinds: ['member-left', 'rebalance'], limit: 1_000 });
+  const recent = events.filter(({ atMs }) => options.nowMs - atMs <= 24 * HOUR_MS);
+  const stopped = [...new Set(recent.flatMap(({ group }) => waiting.get(group!) ?? []))];
+  const findFirst = firstRecordFinder(cluster);
+  for (const { group, unread } of stopped.slice(0, STOPPED_LOOK_UPS_MAX)) {
+    const [topic, partition, startOffset, endOffset] = unread[0]!;
+    if (options.mayRead?.(topic) === false) continue;
+    await options.beforeReading?.();
+    if ((await findFirst({ topic, partition, startOffset, endOffset })) === 'none') continue;
+    found({
+      ...about(group, 'If it should be running, start its consumers. To see why they left, run:'),
+      code: 'group-stopped',
+      severity: 'note',
+      cause: `All members have left the group, and records wait for it in topic ${topic}.`,
     });
   }
 }

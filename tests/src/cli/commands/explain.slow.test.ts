@@ -1,3 +1,4 @@
+import { Kafka, logLevel } from 'kafkajs';
 import { explainCommand, runExplain } from '../../../../src/cli/commands/explain';
 import { inSession, withSessionOptions } from '../../../../src/cli/commands/session';
 import { createTopics } from '../../../../src/client/admin/topics';
@@ -113,4 +114,19 @@ test('the text is wrapped for a terminal', async () => {
   Object.assign(process.stdout, { columns: 40, isTTY: true });
   const text = await explain(broker).finally(() => Object.assign(process.stdout, { columns, isTTY }));
   expect(text).toBe('No problems with brokers, partitions,\n  connectors or clients right now.\n');
+});
+
+test('a classic group whose consumer has left before a record gets a note', async () => {
+  await using broker = await Broker.start({
+    seed: [
+      { topic: 'jobs', value: 'x' },
+      { group: 'workers', topic: 'jobs', offset: 0 },
+    ],
+  });
+  const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
+  const consumer = kafka.consumer({ groupId: 'workers', maxWaitTimeInMs: 100 });
+  await consumer.subscribe({ topic: 'jobs' });
+  await consumer.run({ autoCommit: false, eachMessage: async () => {} });
+  await consumer.disconnect();
+  expect(await explain(broker)).toContain('All members have left the group');
 });

@@ -216,3 +216,16 @@ test.each([
   await run('heartbeat', 'g', 'consumer m 0 t');
   expect([(await check()).found, (await check('admin', 7_300_000)).found]).toEqual([[], expected]);
 });
+
+test.each([
+  ['a record', '0:a 1:b', ['note group-stopped g']],
+  ['only a marker', '0:a/7 1:COMMIT/7', []],
+  ['the end', '0:a', []],
+])('the last member leaves a group before %s', async (_, log, expected) => {
+  simulated = await new SimulatedConsole(1).start();
+  await run('create', 't', '[[1]]');
+  await run('append', 't-0', log);
+  for (const group of ['g', 'unused']) await run('commit', group, '{"t-0":1}');
+  for (const epoch of [0, -1]) await run('heartbeat', 'g', `consumer m ${epoch} t`);
+  expect([(await check()).found, (await check('admin', 90_000_000)).found]).toEqual([expected, []]);
+});
