@@ -628,15 +628,15 @@ const ofLifecycle: readonly Definition[] = [
 ];
 
 /** As most applications write: a fixed rate that is spread evenly over the partitions, and a consumer that keeps up. */
-function steady(recordsPerS: number, partitions: number): Definition {
+function steady(recordsPerS: number, partitions: number, lingerMs = 5): Definition {
   const name = `steady-${recordsPerS}x${partitions}`;
-  const what = `3 replicas: ${recordsPerS.toLocaleString('en-US')} records/s of 500 bytes, ${partitions} partitions`;
+  const what = `3 replicas: ${recordsPerS.toLocaleString('en-US')} records/s of 500 bytes, ${partitions} partitions${lingerMs === 0 ? ', no linger' : ''}`;
   const topic = `--topic bench-${name} --partitions ${partitions} --replication 3`;
   return {
     name,
     setup: 'three',
     seconds: 5,
-    load: `latency ${topic} --rate ${recordsPerS} --record-size 500 --linger 5ms`.split(' '),
+    load: `latency ${topic} --rate ${recordsPerS} --record-size 500 --linger ${lingerMs}ms`.split(' '),
     rows: [
       less(`${what}: CPU time of all brokers, share of one core`, 'cpu_percent', '%'),
       less(`${what}: acknowledgement p99`, 'p99_ms', 'ms'),
@@ -700,7 +700,8 @@ const ofCluster: readonly Definition[] = [
   transactions(1, 10, 'three'),
   steady(200, 12),
   steady(500, 200),
-  withMedian(steady(2_000, 12)),
+  // A linger would make up most of the median.
+  withMedian(steady(2_000, 12, 0)),
   steady(2_000, 200),
   steady(10_000, 200),
 ];
