@@ -64,16 +64,7 @@ test('README.md has the range of the ratios to Kafka on rented volumes', () => {
 });
 
 /** Scenarios that were added after the last published run. */
-const UNPUBLISHED = [
-  'new-broker',
-  'catch-up-cached',
-  'catch-up-cold',
-  'replicated-12x16k',
-  'replicated-small-16',
-  'replicated-delayed',
-  'replicated-catch-up',
-  'steady-2000x12',
-];
+const UNPUBLISHED = ['new-broker', 'catch-up-cached', 'catch-up-cold'];
 
 test('the published results have the scenarios of a headline run', () => {
   expect(Object.keys(results.measured)).toEqual(
