@@ -72,7 +72,8 @@ export function requiredWords(expression: string, isUsable: (character: string) 
   for (const { 0: text, groups, index } of expression.matchAll(RE2_TOKEN)) {
     const { flags, min, quoted, set } = groups!;
     if (index < skippedEnd || flags !== undefined) continue;
-    if (NUMERIC_ESCAPE.test(text)) return [];
+    // In a class, `-[:` may end a range or precede a named class, so the end of the token is uncertain.
+    if (NUMERIC_ESCAPE.test(text) || set?.includes('-[:')) return [];
     if (quoted !== undefined) for (const character of quoted.split('')) add(character);
     else if (/^\\[^a-z\d]$/i.test(text)) add(text[1]!);
     else if (set !== undefined || '.^$'.includes(text)) endWord(group);

@@ -11,6 +11,7 @@ test.each([
   ['ab(?i)*c', 'a c'],
   ['\\Qa|b\\E?c', 'a| c'],
   ['a[]b[:digit:]c]d', 'a d'],
+  ['[+-[:alpha:]|x]abc', ''],
   ['\\x41b', ''],
   ['\\101b', ''],
   ['ab#?c', 'ab c'],
