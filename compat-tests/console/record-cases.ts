@@ -165,7 +165,7 @@ export const recordCases: readonly Case[] = [
       await tab.sees(tab.rows(), /new-2.*new-1.*new-0/);
       await tab.counts(tab.rows(), 3);
       run('', 'topic', 'delete', 'reborn');
-      await tab.sees('main', /Not found|No live records/);
+      await tab.sees('main', /Not found|not up to date/);
       await tab.enter('Search this topic', 'third');
       await tab.sees('.failed', 'Not found');
       run('third', 'produce', 'reborn');

@@ -253,6 +253,8 @@ export interface TailRequest extends RecordSelection {
   cursor?: string;
   /** As in `search`. */
   query?: string;
+  /** Sends no records, only what happens to the logs. */
+  isPaused?: boolean;
 }
 
 export interface TailLine {

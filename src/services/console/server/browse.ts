@@ -207,6 +207,7 @@ const stateOf = (logs: readonly Range[], problems: string[]): NonNullable<TailLi
 export async function* tail(input: Input, context: Context): AsyncGenerator<TailLine | string> {
   const terms = parseQuery(input.has('query') ? input.text('query') : '');
   const topic = input.name('topic');
+  const isPaused = input.flag('isPaused');
   const { ranges: start, topicId } = input.has('cursor')
     ? parseCursor(input, context)
     : { ranges: await selectedLogs(input, context, []), topicId: topicIdOf(context, topic) };
@@ -222,7 +223,7 @@ export async function* tail(input: Input, context: Context): AsyncGenerator<Tail
       const position = positions.get(log.partition)?.endOffset ?? 0;
       if (topicId !== topicIdOf(context, topic) || position > log.endOffset)
         throw new ConsoleError('conflict', `The records of topic ${topic} have been replaced`);
-      return { ...log, startOffset: Math.max(position, log.startOffset) };
+      return { ...log, startOffset: isPaused ? log.endOffset : Math.max(position, log.startOffset) };
     });
     const hasNews = spanOf(ranges) > 0;
     const decoder = new Decoder(context, input);

@@ -147,7 +147,7 @@ export class Feed {
           const state = this.state.peek();
           const waiting = [...records.toReversed(), ...state.waiting];
           const dropped = waiting.splice(LIVE_ROWS_MAX).length;
-          this.#tailCursor = cursor;
+          if (!request.isPaused) this.#tailCursor = cursor;
           this.#update({
             waiting,
             skipped: state.skipped + skipped + dropped,
@@ -299,7 +299,7 @@ export function useFeed(source: Source, live: TailRequest | null, run: number): 
     });
   }, [feed, missingTopic, isVisible.value]);
   const follows = live !== null && isVisible.value && feed.state.value.canFollow;
-  useEffect(() => (follows ? feed.follow(live) : undefined), [feed, follows]);
+  useEffect(() => (follows ? feed.follow(live) : undefined), [feed, follows, live?.isPaused]);
   useEffect(() => (isVisible.value ? feed.watchTransactions() : undefined), [feed, isVisible.value]);
   return feed;
 }

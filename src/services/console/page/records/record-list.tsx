@@ -146,7 +146,7 @@ export function RecordList({ feed, empty, showsTopic = false, searchLink = withT
     <>
       <Problems of={[...new Set([...liveProblems, ...problems])]} />
       {liveError !== null && liveError.code !== 'conflict' && sessionError.value === null && (
-        <Notice kind="outdated">No live records: {liveError.message}</Notice>
+        <Notice kind="outdated">This is not up to date: {liveError.message}</Notice>
       )}
       <div class="split">
         <div class="list">

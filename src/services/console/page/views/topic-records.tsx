@@ -85,7 +85,7 @@ export function TopicRecords({ topic, outline }: { topic: string; outline: Topic
   const isAtEnd = query !== '' || (position === '' && order === 'newest');
   const isLive = isAtEnd && parameter('paused') === '';
   const [run, setRun] = useState(0);
-  const feed = useFeed(source, isLive ? { topic, ...selection, ...search } : null, run);
+  const feed = useFeed(source, { topic, ...selection, ...search, isPaused: !isLive }, run);
   const commit = (q: string): void =>
     q === query ? setRun(run + 1) : go(linkHere({ q, at: null, order: null, record: null }));
   const numbers = Array.from({ length: partitionCount }, (_, at) => [`${at}`, `Partition ${at}`] as const);
