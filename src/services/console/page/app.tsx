@@ -92,10 +92,10 @@ function useShortcuts(): void {
       openDialog(<Jump />);
     };
     addEventListener('keydown', listener);
-    addEventListener('hashchange', closeDialog);
+    const unsubscribe = route.subscribe(closeDialog);
     return () => {
       removeEventListener('keydown', listener);
-      removeEventListener('hashchange', closeDialog);
+      unsubscribe();
       closeDialog();
     };
   }, []);

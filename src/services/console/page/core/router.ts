@@ -18,9 +18,20 @@ function current(): { path: readonly string[]; query: URLSearchParams } {
 }
 
 export const route = signal(current());
-addEventListener('hashchange', () => {
-  route.value = current();
+
+/** Set while leaving the view would lose the user's work. It calls `leave` if the user agrees. */
+export const askBeforeLeaving = signal<((leave: () => void) => void) | null>(null);
+
+addEventListener('hashchange', ({ oldURL }) => {
+  const ask = askBeforeLeaving.peek();
+  if (ask === null) route.value = current();
+  else {
+    // The browser has left already, and a page cannot prevent that.
+    history.pushState(null, '', oldURL);
+    ask(() => history.back());
+  }
 });
+addEventListener('beforeunload', (event) => askBeforeLeaving.peek() && event.preventDefault());
 
 export const parameter = (name: string): string => route.value.query.get(name) ?? '';
 

@@ -4,6 +4,7 @@ import { commandLine } from '../../../../text/command-line';
 import { Ranges } from '../../../../text/ranges';
 import type { ExpiredRecords } from '../../server/api';
 import { ApiError, asApiError, call } from '../core/api';
+import { failureText, sentence } from '../core/failure';
 import { counted, duration, integer } from '../core/format';
 import { refresh } from '../core/session';
 import { Choice, type Fields, reportChange } from '../ui/dialog';
@@ -51,6 +52,14 @@ async function textOf(file: File | undefined, topic: string): Promise<string> {
   } catch {
     throw new ApiError('invalid', 'The file is not UTF-8. Save it as UTF-8.');
   }
+}
+
+/** For a failed change of the retention. The dialog's own sentence about a doubt would be about the records. */
+function failBeforeWriting(error: unknown): never {
+  throw new ApiError(
+    'invalid',
+    `${sentence(failureText(error, 'The retention may have been changed.'))} No record was written.`,
+  );
 }
 
 function numbersOf(ranges: Ranges): string {
@@ -125,7 +134,9 @@ export function useUpload(topic: string) {
       });
     const kept =
       field('expiry') === 'keep' &&
-      (await call('topic/alter', { topic, configs: { 'retention.ms': '-1' } }, abort));
+      (await call('topic/alter', { topic, configs: { 'retention.ms': '-1' } }, abort).catch(
+        failBeforeWriting,
+      ));
     const request = {
       topic,
       lines,

@@ -5,6 +5,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Change } from '../../server/common-api';
 import { ApiError, asApiError, changeScope, noticingDelay } from '../core/api';
 import { failureText, sentence } from '../core/failure';
+import { askBeforeLeaving } from '../core/router';
 import { refresh } from '../core/session';
 import { showFailure, toast } from '../core/toast';
 import { Button, Command, IconButton } from './controls';
@@ -12,7 +13,7 @@ import { Icon } from './icon';
 import { Notice } from './states';
 
 const TOAST_MS = 15_000;
-const STILL_WAITING = 'Still waiting for the broker.';
+export const STILL_WAITING = 'Still waiting for the broker.';
 
 const dialog = signal<{ content: VNode; lifetime: AbortController } | null>(null);
 
@@ -217,8 +218,14 @@ export function FormDialog(props: FormDialogProps) {
   const [last, setLast] = useState<{ inputCount: number; result?: VNode }>({ inputCount });
   const [question, setQuestion] = useState<QuestionProps | null>(null);
   const { isBusy, isLate, error, run } = useSubmit();
+  // The fields are disabled during a request, because its outcome is about the values that were sent.
+  const focused = useRef<HTMLElement | null>(null);
+  useLayoutEffect(() => {
+    if (!isBusy && question === null) focused.current?.focus();
+  }, [isBusy]);
   const start = (chosen: Action, isConfirmed = false): void =>
     run(form.current!, async (field) => {
+      if (!isConfirmed) focused.current = document.activeElement as HTMLElement | null;
       setLast({ inputCount });
       setQuestion(null);
       const text = isConfirmed ? null : chosen.risk?.(field);
@@ -244,17 +251,33 @@ export function FormDialog(props: FormDialogProps) {
     setInputCount((count) => count + 1);
     setQuestion(null);
   };
-  const dismiss = (): void => {
-    if (question !== null) return setQuestion(null);
-    if (!(props.isEdited ?? inputCount > 0)) return closeDialog();
+  const isEdited = props.isEdited ?? inputCount > 0;
+  const askToDiscard = (leave?: () => void): void => {
     const text = `${isBusy ? 'Closing does not undo the request. ' : ''}Discard what you entered?`;
-    setQuestion({ text, no: isBusy ? 'Keep waiting' : 'Keep editing', yes: 'Discard', onYes: closeDialog });
+    const onYes = (): void => {
+      closeDialog();
+      leave?.();
+    };
+    setQuestion({ text, no: isBusy ? 'Keep waiting' : 'Keep editing', yes: 'Discard', onYes });
+  };
+  useLayoutEffect(() => {
+    askBeforeLeaving.value = isEdited ? askToDiscard : null;
+    return () => {
+      askBeforeLeaving.value = null;
+    };
+  }, [isEdited, isBusy]);
+  const dismiss = (): void => {
+    if (question !== null) setQuestion(null);
+    else if (isEdited) askToDiscard();
+    else closeDialog();
   };
   const isCurrent = last.inputCount === inputCount;
   return (
     <Dialog title={title} kind={kind} onDismiss={dismiss}>
       <form ref={form} onSubmit={onSubmit} onKeyDown={submitOnCtrlEnter} onInput={onInput}>
-        <div class="form">{children}</div>
+        <fieldset class="form" disabled={isBusy}>
+          {children}
+        </fieldset>
         {isLate && <Notice>{STILL_WAITING}</Notice>}
         {isCurrent && last.result}
         {error && (

@@ -1,6 +1,7 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { call, logoutReason, setToken } from '../core/api';
-import { useSubmit } from '../ui/dialog';
+import { sessionError } from '../core/session';
+import { STILL_WAITING, useSubmit } from '../ui/dialog';
 import { Notice } from '../ui/states';
 
 export function Login() {
@@ -9,7 +10,8 @@ export function Login() {
     document.title = 'Log in · Pyralog';
     user.current!.focus();
   }, []);
-  const { isBusy, error, run } = useSubmit();
+  const { isBusy, isLate, error, run } = useSubmit();
+  const problem = error ?? sessionError.value;
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     run(event.currentTarget as HTMLFormElement, async (field) =>
@@ -33,8 +35,9 @@ export function Login() {
           Password
           <input name="password" type="password" autocomplete="current-password" required />
         </label>
-        {error ? (
-          <Notice tone="bad">{error.message}</Notice>
+        {isLate && <Notice>{STILL_WAITING}</Notice>}
+        {problem ? (
+          <Notice tone="bad">{problem.message}</Notice>
         ) : (
           logoutReason.value && <Notice>{logoutReason.value}</Notice>
         )}
