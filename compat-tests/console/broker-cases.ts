@@ -117,6 +117,7 @@ export const brokerCases: readonly Case[] = [
       await tab.click('Produce');
       await tab.fill('Value', 'later');
       await tab.click('Send');
+      await tab.sees('.toast', 'Wrote offset');
       await tab.sees(tab.rows(), /later.*saved/);
       await tab.visit('tests');
       await tab.click('+1h');

@@ -1,9 +1,11 @@
 /** The console over a connection that is slow, breaks or hangs. */
 import assert from 'node:assert/strict';
+import { ConsoleClient } from '../../tests/support/console-client';
 import { waitUntil } from '../../tests/support/wait';
 import { overrides, startBroker } from './browser';
 import type { Case, Context } from './case';
 import { Link } from './link';
+import { chooseFile } from './write-cases';
 
 const UNKNOWN = 'The change may have been made';
 
@@ -144,6 +146,75 @@ export const connectionCases: readonly Case[] = [
       assert.equal(await reassures(), false);
       link.release();
       await waitUntil('the overview', reassures);
+    },
+  },
+  {
+    name: 'connection: a form cannot be edited while it waits, and gets its focus back after a failure',
+    async run(context) {
+      const { link, tab } = await linked(context);
+      await tab.visit('topics');
+      await tab.click('Create topic');
+      link.inject('hold', 'topic/create');
+      await tab.enter('Name', 't');
+      await waitUntil('the response', () => link.hits > 0);
+      await tab.page.keyboard.type('-lost');
+      link.release();
+      await tab.sees('dialog [role=alert]', 'already exists');
+      await tab.page.keyboard.type('2');
+      await tab.page.keyboard.press('Enter');
+      await tab.sees('.toast', 'Created t2');
+    },
+  },
+  {
+    name: 'connection: an upload does not begin while the change of its retention is in doubt',
+    async run(context) {
+      const { link, tab } = await linked(context);
+      await tab.visit('topics/t');
+      await tab.click('Produce');
+      await tab.click('From a file');
+      await chooseFile(tab, [{ value: 'old', timestamp: 1000 }]);
+      await tab.click('Send');
+      await tab.sees('dialog', 'Old records');
+      link.inject('break', 'topic/alter');
+      await tab.click('Send');
+      await tab.sees('dialog [role=alert]', 'The retention may have been changed', 'No record was written');
+    },
+  },
+  {
+    name: 'a paused list drops deleted records, and shows new ones only when it is live again',
+    async run({ open }) {
+      const { url } = await startBroker([{ topic: 't', value: 'old' }]);
+      const [tab, client] = [await open(url), new ConsoleClient(Number(new URL(url).port))];
+      await tab.visit('topics/t?paused=1');
+      await tab.sees(tab.rows(), 'old');
+      await client.call('topic/empty', { topic: 't' });
+      await client.call('produce', { topic: 't', lines: '{"value":"new"}' });
+      await tab.counts(tab.rows(), 0);
+      await tab.click('Live');
+      await tab.sees(tab.rows(), 'new');
+    },
+  },
+  {
+    name: "a dialog asks before the browser's Back button discards edits",
+    async run({ shop }) {
+      const { tab } = await shop();
+      const back = () => tab.page.evaluate('history.back()');
+      await tab.visit('groups');
+      await tab.page.getByRole('link', { name: 'Topics', exact: true }).click();
+      await tab.click('Create topic');
+      await tab.fill('Name', 'unsaved');
+      await back();
+      await tab.click('Keep editing');
+      assert.equal(await tab.page.getByLabel('Name', { exact: true }).inputValue(), 'unsaved');
+      assert.equal(await tab.page.evaluate('location.hash'), '#/topics');
+      assert.equal(
+        await tab.page.evaluate('dispatchEvent(new Event("beforeunload", { cancelable: true }))'),
+        false,
+      );
+      await back();
+      await tab.click('Discard');
+      await tab.sees('h1', 'Groups');
+      await tab.counts(tab.page.locator('dialog'), 0);
     },
   },
   {

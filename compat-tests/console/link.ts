@@ -1,9 +1,13 @@
 /** A TCP relay between the browser and a broker's admin port, which can delay or lose the responses to one route. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { CHANGE_HEADER } from '../../src/services/console/server/change-routes';
 
 /** In both cases the broker has handled the request. `hold` keeps the response until `release`. */
 type Fault = 'hold' | 'break';
+
+/** In place of a route. Some routes both read and change. */
+export const ANY_CHANGE = 'any change';
 
 export class Link {
   readonly #sockets = new Set<Socket>();
@@ -43,14 +47,17 @@ export class Link {
 
   #relay(browser: Socket): void {
     const broker = connect(this.port, '127.0.0.1');
-    let route = '';
+    let routes: string[] = [];
     browser.on('data', (bytes) => {
-      route = /^POST \/console\/api\/(\S+)/.exec(bytes.toString('latin1'))?.[1] ?? route;
+      const text = bytes.toString('latin1');
+      const route = /^POST \/console\/api\/(\S+)/.exec(text)?.[1];
+      if (route !== undefined) routes = text.includes(CHANGE_HEADER) ? [route, ANY_CHANGE] : [route];
       broker.write(bytes);
     });
     broker.on('data', (bytes) => {
       const fault = this.#fault;
-      if (fault?.route !== route || fault.times-- <= 0) return void browser.write(bytes);
+      if (fault === null || !routes.includes(fault.route) || fault.times-- <= 0)
+        return void browser.write(bytes);
       this.hits++;
       if (fault.kind === 'break') browser.destroy();
       else this.#held.push(() => browser.write(bytes));

@@ -18,6 +18,7 @@ import { clusterCases } from './cluster-cases';
 import { connectionCases } from './connection-cases';
 import { connectorCases } from './connector-cases';
 import { decodingCases } from './decoding-cases';
+import { everyChangeCases } from './every-change-cases';
 import { proxyCases } from './proxy-cases';
 import { recordCases } from './record-cases';
 import { safetyCases } from './safety-cases';
@@ -44,6 +45,7 @@ async function main(): Promise<void> {
     ...writeCases,
     ...adminCases,
     ...connectionCases,
+    ...everyChangeCases,
     ...safetyCases,
     ...clusterCases,
     ...proxyCases,

@@ -36,7 +36,7 @@ export async function editRecord(tab: Tab, topic: string, offset: number, partit
   await tab.click('Edit and resend');
 }
 
-async function chooseFile(tab: Tab, records: readonly object[]): Promise<void> {
+export async function chooseFile(tab: Tab, records: readonly object[]): Promise<void> {
   const buffer = Buffer.from(records.map((record) => `${JSON.stringify(record)}\n`).join(''));
   await tab.page
     .locator('[type=file]')
