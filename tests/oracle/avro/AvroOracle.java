@@ -95,9 +95,7 @@ public class AvroOracle {
     };
     GenericDatumWriter<Object> writer = new GenericDatumWriter<>(schema, data);
     try {
-      BinaryDecoder decoder = DecoderFactory.get().binaryDecoder(HEX.parseHex(payload.asText()), null);
-      Object value = reader.read(null, decoder);
-      if (!decoder.isEnd()) throw new IOException("bytes follow the value");
+      Object value = readWhole(reader, payload);
       ByteArrayOutputStream json = new ByteArrayOutputStream(), binary = new ByteArrayOutputStream();
       Encoder encoder = EncoderFactory.get().jsonEncoder(schema, json);
       writer.write(value, encoder);
@@ -121,8 +119,31 @@ public class AvroOracle {
       // Avro cannot build its grammar if a record always contains itself, even in a branch that is not used.
       return result;
     } catch (IOException | RuntimeException error) {
-      return result.put("error", error.toString());
+      return hasGapInGrammar(error) ? validity(schema, payload) : result.put("error", error.toString());
     }
+  }
+
+  /** `Symbol.flatten` leaves nulls in the grammar of some records that contain each other, as with seed 1222045. */
+  static boolean hasGapInGrammar(Exception error) {
+    return error instanceof NullPointerException
+        && error.getStackTrace()[0].getClassName().equals("org.apache.avro.io.parsing.Parser");
+  }
+
+  /** The verdict of the fast reader, which needs no grammar. JSON does need one, so the result has none. */
+  static ObjectNode validity(Schema schema, JsonNode payload) {
+    try {
+      readWhole(new GenericDatumReader<>(schema, schema, new GenericData().setFastReaderEnabled(true)), payload);
+      return JSON.createObjectNode();
+    } catch (IOException | RuntimeException error) {
+      return JSON.createObjectNode().put("error", error.toString());
+    }
+  }
+
+  static Object readWhole(DatumReader<Object> reader, JsonNode payload) throws IOException {
+    BinaryDecoder decoder = DecoderFactory.get().binaryDecoder(HEX.parseHex(payload.asText()), null);
+    Object value = reader.read(null, decoder);
+    if (!decoder.isEnd()) throw new IOException("bytes follow the value");
+    return value;
   }
 
   /** The schema with sorted properties and aliases, the logical type first, and defaults as Avro's typed values. */
