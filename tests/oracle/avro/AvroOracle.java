@@ -1,19 +1,24 @@
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.*;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.util.*;
+import java.util.stream.IntStream;
 import org.apache.avro.*;
 import org.apache.avro.generic.*;
 import org.apache.avro.io.*;
+import org.apache.avro.util.internal.Accessor;
 
 /** Reads one case per line from a file, and writes what Apache Avro makes of it to another. See check.ts. */
 @SuppressWarnings("deprecation")
 public class AvroOracle {
-  static final ObjectMapper JSON = new ObjectMapper();
+  /** Prints numbers as Java 19 and newer do. Older ones give some floats, such as 2^31, a digit too many. */
+  static final ObjectMapper JSON = JsonMapper.builder().enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER).build();
   static final HexFormat HEX = HexFormat.of();
 
   public static void main(String[] args) throws IOException {
@@ -177,7 +182,7 @@ public class AvroOracle {
       out.put("precision", decimal.getPrecision());
       if (decimal.getScale() != 0) out.put("scale", decimal.getScale());
     }
-    out.putAll(sortedMap(schema.getObjectProps()));
+    out.putAll(sortedProperties(schema));
     return out;
   }
 
@@ -186,21 +191,28 @@ public class AvroOracle {
     out.put("type", sorted(field.schema(), known));
     out.put("doc", field.doc());
     out.put("aliases", new TreeSet<>(field.aliases()));
-    if (field.hasDefaultValue()) out.put("default", sortedValue(field.defaultVal()));
-    out.putAll(sortedMap(field.getObjectProps()));
+    if (field.hasDefaultValue()) out.put("default", sortedValue(field.defaultVal(), Accessor.defaultValue(field)));
+    out.putAll(sortedProperties(field));
     return out;
   }
 
-  static Map<String, Object> sortedMap(Map<?, ?> map) {
+  static Map<String, Object> sortedProperties(JsonProperties owner) {
+    return sortedMap(owner.getObjectProps(), JSON.missingNode());
+  }
+
+  static Map<String, Object> sortedMap(Map<?, ?> map, JsonNode written) {
     Map<String, Object> out = new TreeMap<>();
-    map.forEach((key, value) -> out.put(key.toString(), sortedValue(value)));
+    map.forEach((key, value) -> out.put(key.toString(), sortedValue(value, written.path(key.toString()))));
     return out;
   }
 
-  static Object sortedValue(Object value) {
+  /** `written` is the default as the schema has it. */
+  static Object sortedValue(Object value, JsonNode written) {
     if (Objects.requireNonNull(value) == JsonProperties.NULL_VALUE) return null;
-    if (value instanceof Map<?, ?> map) return sortedMap(map);
-    if (value instanceof List<?> list) return list.stream().map(AvroOracle::sortedValue).toList();
-    return value instanceof byte[] bytes ? new String(bytes, StandardCharsets.ISO_8859_1) : value;
+    if (value instanceof Map<?, ?> map) return sortedMap(map, written);
+    if (value instanceof List<?> list)
+      return IntStream.range(0, list.size()).mapToObj(at -> sortedValue(list.get(at), written.path(at))).toList();
+    // Avro's bytes have a question mark for each character above U+00FF. Pyralog does not change the default.
+    return value instanceof byte[] ? written.textValue() : value;
   }
 }
