@@ -15,6 +15,7 @@ import { fetchJars, jarFolder } from '../../jvm';
 import { fetchSources } from '../../kafka-javascript/install';
 import { runOk } from '../../process';
 import { cacheFolder, sourceFolder } from '../../suite';
+import { EXCUSE, excuseEarlyHandshake } from './early-handshake';
 
 /** A copy of the sources: the suite `kafka-javascript` has its own build, without TLS. */
 const buildFolder = () => join(cacheFolder('librdkafka-tests'), 'build');
@@ -37,12 +38,13 @@ export async function buildTests(): Promise<void> {
 /** Compiles once for each version of the client. */
 async function buildTestRunner(): Promise<void> {
   const lock = readFileSync(join(sourceFolder('kafka-javascript'), 'package-lock.json'), 'utf8');
-  const wanted = [...FEATURES, lock].join('\n');
+  const wanted = [...FEATURES, EXCUSE, lock].join('\n');
   const mark = join(buildFolder(), 'built.txt');
   if (existsSync(mark) && readFileSync(mark, 'utf8') === wanted) return;
 
   rmSync(buildFolder(), { recursive: true, force: true });
   renameSync(await fetchSources(cacheFolder('librdkafka-tests')), buildFolder());
+  excuseEarlyHandshake(testFolder());
   const options = { cwd: buildFolder(), timeoutMs: 1_800_000 };
   await runOk('./configure', FEATURES, options);
   await runOk('make', ['-j2', 'libs'], options);
