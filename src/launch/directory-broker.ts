@@ -63,7 +63,7 @@ export async function startInDirectory(
     lock.release();
     throw namingDirectory(directory, error);
   }
-  if (listElements(rest.config.value('process.roles') ?? '').includes('controller')) {
+  if (listElements(rest.config.value('process.roles') ?? '').length > 0) {
     try {
       describeToKafka(directory, broker);
     } catch (error) {
@@ -92,7 +92,8 @@ const META = 'meta.properties';
 
 /**
  * `kafka-metadata-quorum add-controller` takes the id of the directory from this file. The id that
- * `kafka-storage format` wrote cannot be kept: a directory that has lost its data must get a new one.
+ * `kafka-storage format` wrote cannot be kept: a directory that has lost its data must get a new one. Start scripts
+ * format or empty a directory that lacks this file.
  */
 function describeToKafka(directory: string, { clusterId, directoryId, nodeId }: RunningBroker): void {
   if (hasPartitionsOfKafka(directory)) return;

@@ -6,6 +6,7 @@ import { type DirectoryBroker, startInDirectory } from '../../../src/launch/dire
 import { uuidToBase64 } from '../../../src/metadata/topic-id';
 import { lineLogger } from '../../support/fixtures';
 import { isLinux, testIf, unixTest } from '../../support/platform';
+import { freePort } from '../../support/ports';
 
 let work: string;
 beforeAll(() => {
@@ -67,6 +68,24 @@ describe('a controller', () => {
     await (await asController(directory)).stop();
     expect(metaOf(directory)).toBe('version=1');
   });
+});
+
+test('a broker without the role of a controller has the file that start scripts look for', async () => {
+  const port = await freePort();
+  const quorum = {
+    'controller.listener.names': 'CONTROLLER',
+    'controller.quorum.voters': `7@127.0.0.1:${port}`,
+  };
+  const controller = await start(join(work, 'voter'), {
+    ...quorum,
+    'node.id': '7',
+    'process.roles': 'controller',
+    listeners: `CONTROLLER://127.0.0.1:${port}`,
+  });
+  const broker = await start(join(work, 'broker'), { ...quorum, 'node.id': '8', 'process.roles': 'broker' });
+  await broker.stop();
+  await controller.stop();
+  expect(readFileSync(join(work, 'broker/meta.properties'), 'utf8')).toContain(controller.clusterId);
 });
 
 test('errors about a directory name its path and leave it unlocked', async () => {
