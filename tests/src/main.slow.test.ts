@@ -137,13 +137,15 @@ test('a formatted directory belongs to its cluster from the first start on, with
     user,
     `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\nsasl.jaas.config=${login}\n`,
   );
-  const broker = pyralog('kafka-server-start', file, '--override', 'num.partitions=2');
+  const others = 'initial.scram.users=SCRAM-SHA-512=[name=bob,password=other]';
+  const broker = pyralog('kafka-server-start', file, '--override', others);
   await broker.serving();
   const server = broker.address;
   const requested = pyralog('kafka-cluster', 'cluster-id', '--bootstrap-server', server, '--config', user);
   expect(await requested.exit).toBe(0);
   expect(requested.lines).toEqual([`Cluster ID: ${id}`]);
   expect(broker.lines.join('\n')).not.toContain("Apache Kafka's data");
+  expect(broker.lines.join('\n')).toContain('Kafka Server started');
   broker.child.kill('SIGTERM');
   expect(await broker.exit).toBe(0);
 });

@@ -6,6 +6,7 @@ import { descriptorsPerBroker } from '../../../storage';
 import { type BrokerConfig, brokerKeys, loadBrokerConfig } from '../../config/broker-config';
 import { SAMPLE_FILE, withoutSampleRetention } from '../../config/environment/base-files';
 import type { Environment } from '../../config/environment/environment';
+import { joinUsers, USERS_KEY } from '../../config/environment/staged-users';
 import { listElements } from '../../config/keys';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
 import { clientListener, namedHost, withClientPort } from '../../config/listeners';
@@ -278,7 +279,12 @@ function readConfig(
   const defaults = options.memory
     ? Object.entries(IN_MEMORY_DEFAULTS)
     : formatted(setting('log.dirs') ?? setting('log.dir'));
-  for (const [key, value] of defaults) if (setting(key) === undefined) overrides.set(key, value);
+  for (const [key, value] of defaults) {
+    const given = setting(key);
+    if (given === undefined) overrides.set(key, value);
+    // A setup step writes the users of the variables to the file. With `--env`, those of the format are already added.
+    else if (key === USERS_KEY && environment === null) overrides.set(key, joinUsers(value, given));
+  }
   const hasAdminPort = setting('admin.port') !== undefined;
   const needsAdmin = hasAdminPort || (options.readyJson === true && options.testControls !== undefined);
   if (environment !== null && !hasAdminPort) overrides.set('admin.port', DEFAULT_ADMIN_PORT);

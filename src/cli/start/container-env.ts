@@ -5,6 +5,7 @@ import { dialects, type Environment, isDialect, readEnvironment } from '../../co
 import { containerSources, unwritable } from '../../data-dir/container-sources';
 import { isVolume } from '../../data-dir/default-directory';
 import type { Logger } from '../../telemetry/logger';
+import { calledTool } from '../parse/kafka-tool';
 import { type StartArguments, UsageError } from './arguments';
 
 /** null without `--env`: settings come from elsewhere. @throws UsageError */
@@ -69,6 +70,9 @@ function checkVolume(directory: string): void {
     `Cannot write to data directory ${directory}: user ${user} may not write to ${path} (EACCES). ${fix} or run the container as root (\`user: root\` in a compose file).`,
   );
 }
+
+/** Whether this process was started as `kafka-server-start`. */
+export const isCalledAsKafka = (): boolean => calledTool([process.argv0, ...process.argv.slice(1)]) !== null;
 
 /** Scripts and test containers wait for one of these Kafka messages in the log. */
 export const kafkaStartupMessages = (nodeId: number): string =>

@@ -32,7 +32,7 @@ import { type StartArguments, UsageError } from './arguments';
 import type { CodeCache } from './code-cache';
 import { tuneCollector } from './collector';
 import { readConfigs } from './configs';
-import { containerSettings, kafkaStartupMessages } from './container-env';
+import { containerSettings, isCalledAsKafka, kafkaStartupMessages } from './container-env';
 import { checkDirectoryOf } from './data-directory';
 import { defaultsToLoopback, LOOPBACK_NOTICE } from './default-host';
 import { checkDemo, withDemo } from './demo-options';
@@ -202,7 +202,7 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
         { clusterId, nodeId, dataDirectory: directory, startMs: Math.round(performance.now()) },
         `Pyralog ${version} ${at === '' ? 'is a controller, without clients' : `serves Kafka on ${at}`}`,
       );
-      if (options.env !== undefined) logger.info(kafkaStartupMessages(nodeId));
+      if (options.env !== undefined || isCalledAsKafka()) logger.info(kafkaStartupMessages(nodeId));
     }
     if (index === 0 && defaultsToLoopback(options)) logger.info(LOOPBACK_NOTICE);
     const adminServer = await admin.open();

@@ -5,7 +5,10 @@ import { type ContainerSources, type ImageSettings, propertiesAt } from './varia
 /** One user per line, in the syntax of `initial.scram.users`. The image has this file, empty. */
 export const STAGED_USERS_FILE = '/etc/kafka/docker/initial-users';
 
-const KEY = 'initial.scram.users';
+export const USERS_KEY = 'initial.scram.users';
+
+/** The data directory in the sample files, which stand where the original images have one of the defaults below. */
+const SAMPLE_DIRECTORY = '/var/lib/kafka/data';
 
 /** The default data directories of Apache's and Bitnami's images. */
 const OTHER_DEFAULTS: readonly string[] = [
@@ -23,7 +26,8 @@ export function withStagedUsers(image: ImageSettings, { file }: ContainerSources
 
 /**
  * Adds the first users, features and voters of `kafka-storage format`. If nothing names the data directory, a script
- * formats the default one of its image, which need not be the one that the broker uses.
+ * formats the default one of its image, which need not be the one that the broker uses. Nor need the directory of an
+ * unedited sample file.
  */
 export function withFormatted(
   image: ImageSettings,
@@ -31,13 +35,17 @@ export function withFormatted(
   sources: ContainerSources,
 ): ImageSettings {
   const isNamed = image.variableOf.has('log.dirs') || image.variableOf.has('log.dir');
-  const formatted = [directory, ...(isNamed || !isInImage(sources) ? [] : OTHER_DEFAULTS)]
+  const defaults = [
+    ...(OTHER_DEFAULTS.includes(directory) ? [SAMPLE_DIRECTORY] : []),
+    ...(isNamed ? [] : OTHER_DEFAULTS),
+  ];
+  const formatted = [directory, ...(isInImage(sources) ? defaults : [])]
     .map((one) => initialSettingsIn(one, sources))
     .find((settings) => settings.size > 0);
   if (formatted === undefined) return image;
-  const others = [...formatted].filter(([key]) => key !== KEY);
+  const others = [...formatted].filter(([key]) => key !== USERS_KEY);
   const settings = new Map([...others, ...image.settings]);
-  return withUsers({ ...image, settings }, formatted.get(KEY)?.split(';') ?? []);
+  return withUsers({ ...image, settings }, formatted.get(USERS_KEY)?.split(';') ?? []);
 }
 
 /** Elsewhere those directories may belong to another broker. */
@@ -55,8 +63,12 @@ function initialSettingsIn(directory: string, sources: ContainerSources): Readon
 
 function withUsers(image: ImageSettings, added: readonly string[]): ImageSettings {
   if (added.every((user) => user === '')) return image;
-  const all = [...(image.settings.get(KEY)?.split(';') ?? []), ...added].filter((user) => user !== '');
-  // The last password of a user and mechanism wins.
-  const users = new Map(all.map((user) => [user.split(',')[0], user]));
-  return { ...image, settings: new Map([...image.settings, [KEY, [...users.values()].join(';')]]) };
+  const users = joinUsers(image.settings.get(USERS_KEY) ?? '', added.join(';'));
+  return { ...image, settings: new Map([...image.settings, [USERS_KEY, users]]) };
+}
+
+/** Joins values of `initial.scram.users`. The last password of a user and mechanism wins. */
+export function joinUsers(...lists: readonly string[]): string {
+  const all = lists.flatMap((list) => list.split(';')).filter((user) => user !== '');
+  return [...new Map(all.map((user) => [user.split(',')[0], user])).values()].join(';');
 }

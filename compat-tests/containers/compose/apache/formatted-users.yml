@@ -1,4 +1,4 @@
-# Start scripts create the first SCRAM user. No variable names the data directory or the id of the cluster.
+# Start scripts create the first SCRAM user. No variable names the id of the cluster.
 x-node: &node
   KAFKA_NODE_ID: 1
   KAFKA_PROCESS_ROLES: broker,controller
@@ -25,8 +25,8 @@ services:
         echo num.partitions=3 >>/opt/kafka/config/server.properties
         /opt/kafka/bin/kafka-storage.sh format --ignore-formatted -t "$$CLUSTER_ID" -c /opt/kafka/config/server.properties \
           --add-scram 'SCRAM-SHA-512=[name=app,password=app-secret]'
-        exec /opt/kafka/bin/kafka-server-start.sh /opt/kafka/config/server.properties
-    healthcheck: { test: curl -f localhost:9644/healthz, interval: 1s, retries: 60 }
+        exec /opt/kafka/bin/kafka-server-start.sh /opt/kafka/config/server.properties > >(tee /tmp/server.out)
+    healthcheck: { test: curl -f localhost:9644/healthz && grep 'Kafka Server started' /tmp/server.out, interval: 1s, retries: 60 }
   own-file:
     image: ${KAFKA_IMAGE}
     environment: { <<: *node, KAFKA_ADVERTISED_LISTENERS: 'SECURE://own-file:9092,BROKER://localhost:9094' }
@@ -38,6 +38,20 @@ services:
         /opt/kafka/bin/kafka-storage.sh format -t c2NyYW0tdGVzdC1jbHVzdA -c /tmp/format.properties \
           --add-scram 'SCRAM-SHA-512=[name=app,password=app-secret]'
         exec /etc/kafka/docker/run KAFKA_NUM_PARTITIONS=3
+  # The variable names the directory that the sample file has in the original image.
+  sample:
+    image: ${KAFKA_IMAGE}
+    environment:
+      <<: *node
+      KAFKA_ADVERTISED_LISTENERS: SECURE://sample:9092,BROKER://localhost:9094
+      KAFKA_LOG_DIRS: /tmp/kraft-combined-logs
+    command:
+      - bash
+      - -ec
+      - |
+        /opt/kafka/bin/kafka-storage.sh format -t c2NyYW0tdGVzdC1jbHVzdA -c /opt/kafka/config/server.properties \
+          --add-scram 'SCRAM-SHA-512=[name=app,password=app-secret]'
+        exec /etc/kafka/docker/run KAFKA_NUM_PARTITIONS=3
   client:
     image: ${KAFKA_IMAGE}
     configs: [{ source: app, target: /client.properties }]
@@ -45,7 +59,7 @@ services:
       - bash
       - -exc
       - |
-        for host in wrapper own-file; do
+        for host in wrapper own-file sample; do
           ub kafka-ready -b $$host:9092 -c /client.properties 1 60
           kafka-topics --bootstrap-server $$host:9092 --command-config /client.properties --create --topic bills
           kafka-topics --bootstrap-server $$host:9092 --command-config /client.properties --describe --topic bills | grep 'PartitionCount: 3'
