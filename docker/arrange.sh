@@ -24,6 +24,10 @@ script() {
 # place_all FOLDER TARGET: the files of a folder.
 place_all() { install -D -m 755 -t "$2" "$here/start-files/$1"/*; }
 
+# Scripts for most of the images expect more of sh than Debian's dash has. It also drops every variable with a dash in its
+# name, such as those for SCRAM-SHA-512.
+ln -sf bash /bin/sh
+
 for folder in /opt/kafka/bin /opt/bitnami/kafka/bin /usr/bin; do
   pyralog tools install "$folder"
   # Users edit or replace these two.

@@ -156,6 +156,12 @@ async function triesImage(report: Report): Promise<void> {
     assert.match(await container('run', '--rm', IMAGE, 'pyralog', '--version'), /^\d+\.\d+/);
     await container('run', '--rm', IMAGE, 'test', '-w', '/etc/kafka/server.properties');
   });
+  await report.case('a variable with a dash in its name passes the start files', async () => {
+    const variable = 'KAFKA_LISTENER_NAME_IN-HOUSE_SSL_CLIENT_AUTH=required';
+    const script = '/etc/confluent/docker/configure && cat /etc/kafka/kafka.properties';
+    const settings = await container('run', '--rm', '-e', variable, IMAGE, 'sh', '-c', script);
+    assert.match(settings, /^listener\.name\.in-house\.ssl\.client\.auth=required$/m);
+  });
   await report.case('only a small container has a single arena of malloc', async () => {
     const variablesIn = (memory: string) => container('run', '--rm', '--memory', memory, IMAGE, 'env');
     assert.match(await variablesIn('256m'), /^MALLOC_ARENA_MAX=1$/m);
