@@ -35,11 +35,18 @@ kafka_server_conf_set() { kafka_common_conf_set "$KAFKA_CONF_FILE" "$@"; }
 kafka_env() { cat /opt/bitnami/scripts/kafka-env.sh; }
 kafka_initialize() { /usr/share/pyralog/write-settings "$KAFKA_CONF_FILE"; }
 
-# Runs the user's scripts in the order of their names, once for each volume. A failure ends the start.
+# Runs the user's scripts in the order of their names, once for each volume. A failure ends the start. Every setup writes
+# the properties file anew, so the lines that the scripts have added to it are kept for the life of the container.
 kafka_custom_init_scripts() {
-  local mark=$KAFKA_VOLUME_DIR/.user_scripts_initialized script
-  if [[ -e $mark ]] || is_dir_empty "$KAFKA_INITSCRIPTS_DIR"; then return; fi
-  export KAFKA_HOME "${!KAFKA_CONF_@}" KAFKA_{BASE,CERTS,DATA,INITSCRIPTS,LOG,MOUNTED_CONF,VOLUME}_DIR
+  local mark=$KAFKA_VOLUME_DIR/.user_scripts_initialized added_lines=/opt/bitnami/kafka/.init-settings first_lines script
+  if is_dir_empty "$KAFKA_INITSCRIPTS_DIR"; then return; fi
+  . /usr/share/pyralog/changes.sh
+  if [[ -e $mark ]]; then
+    if [[ -s $added_lines ]] && is_generated "$KAFKA_CONF_FILE"; then cat $added_lines >>"$KAFKA_CONF_FILE"; fi
+    return
+  fi
+  first_lines=$(cat "$KAFKA_CONF_FILE" 2>/dev/null) || true
+  export KAFKA_LOG_DIR
   for script in "$KAFKA_INITSCRIPTS_DIR"/*; do
     if [[ $script != *.sh ]]; then
       warn "$script is not run, because its name does not end in .sh"
@@ -55,6 +62,9 @@ kafka_custom_init_scripts() {
       . "$script"
     fi
   done
+  if is_generated "$KAFKA_CONF_FILE" && [[ -w ${added_lines%/*} ]]; then
+    diff --old-line-format= --unchanged-line-format= - "$KAFKA_CONF_FILE" <<<"$first_lines" >$added_lines || (($? == 1))
+  fi
   { mkdir -p "$KAFKA_VOLUME_DIR" && touch "$mark"; } || warn "The scripts will run again at the next start"
 }
 

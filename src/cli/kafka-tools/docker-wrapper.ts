@@ -81,8 +81,10 @@ function setup(path: string, terminal: Terminal): number {
 }
 
 function obstacleTo(path: string, { canWrite, isVolume }: ContainerSources): string | null {
-  if (isVolume(path)) return 'that would replace a mounted file';
-  return [path, originalOf(path)].every((one) => canWrite?.(one)) ? null : 'it or its folder is read-only';
+  const written = [path, originalOf(path)];
+  const mounted = written.find(isVolume);
+  if (mounted !== undefined) return `that would replace the mounted file ${mounted}`;
+  return written.every((one) => canWrite?.(one)) ? null : 'it or its folder is read-only';
 }
 
 /** A broker that is started with the file alone must behave as one that reads the variables, and refuse the same. */

@@ -68,6 +68,7 @@ const commands: readonly (readonly [variable: string, setting: string])[] = [
   ['KAFKA_BROKER_ID_COMMAND', 'broker.id'],
   ['KAFKA_NODE_ID_COMMAND', 'node.id'],
   ['KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND', 'controller.quorum.voters'],
+  ['KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS_COMMAND', 'controller.quorum.bootstrap.servers'],
 ];
 
 /** Users and passwords apply only to SASL listeners, certificates only to TLS listeners. */
@@ -75,7 +76,7 @@ const ofProtectedListeners =
   /^KAFKA_(?:CLIENT_\w+|BROKER_(?:USER|PASSWORD)|INTER_BROKER_(?:USER|PASSWORD)|CONTROLLER_(?:USER|PASSWORD)|CERTIFICATE_PASSWORD|TLS_\w+|ZOOKEEPER_(?:PROTOCOL|USER|PASSWORD|TLS_\w+)|\w+_BOOTSTRAP_SCRAM_USERS)(?:_FILE)?$/;
 /** Setup steps of the Bitnami image that this broker does not need. */
 const ofImage =
-  /^KAFKA_(?:ENABLE_KRAFT|SKIP_KRAFT_STORAGE_INIT|INITIAL_CONTROLLERS|(?:KRAFT_)?CLUSTER_ID(?:_FILE)?|(?:BASE|VOLUME|DATA|CONF|MOUNTED_CONF|CERTS|INITSCRIPTS|LOG)_DIR|CONF_FILE|DAEMON_(?:USER|GROUP))$/;
+  /^KAFKA_(?:ENABLE_KRAFT|SKIP_KRAFT_STORAGE_INIT|INITIAL_CONTROLLERS(?:_COMMAND)?|(?:KRAFT_)?CLUSTER_ID(?:_FILE)?|(?:BASE|VOLUME|DATA|CONF|MOUNTED_CONF|CERTS|INITSCRIPTS|LOG)_DIR|CONF_FILE|DAEMON_(?:USER|GROUP))$/;
 
 const settingOf = (name: string): string =>
   name
@@ -182,6 +183,8 @@ export function hasBitnamiSigns(sources: ContainerSources): boolean {
     hasOnlyOldNames(sources) ||
     hasBitnamiVolume(sources) ||
     file(`${CONFIG_FOLDER}/server.properties`) !== null ||
-    names.some((name) => !ofOthers.has(name) && isOfOthers(name))
+    [...variables].some(
+      ([name, value]) => !ofOthers.has(name) && isOfOthers(name) && !isLeftAlone(name, value),
+    )
   );
 }

@@ -3,6 +3,7 @@ import { brokerKeys } from '../broker-config';
 import { hasEmptyValue } from '../empty-values';
 import { type Properties, readProperties } from '../properties';
 import { isForeignKey } from '../served-keys';
+import { isBitnamiDefault } from './bitnami-paths';
 
 /** The inputs that a container provides to the broker. */
 export interface ContainerSources {
@@ -72,6 +73,7 @@ export const hasVariable = ({ variables }: ContainerSources, pattern: RegExp): b
 
 export function isLeftAlone(name: string, value: string): boolean {
   if (ofJava.test(name) || ofSeeds.test(name) || ofKubernetes.test(name)) return true;
+  if (isBitnamiDefault(name, value)) return true;
   return name.endsWith('_PORT') && /^(?:tcp|udp):\/\//.test(value);
 }
 

@@ -51,6 +51,25 @@ test.each(['apache', 'bitnami', 'confluent', 'debezium', 'wurstmeister'])(
   },
 );
 
+test.each(['apache', 'bitnami', 'confluent', 'debezium', 'wurstmeister'])(
+  "what Bitnami's kafka-env.sh exports changes nothing in the compose files for %s",
+  (image) => {
+    const script = readFileSync('docker/start-files/bitnami/kafka-env.sh', 'utf8');
+    const exported = script.slice(script.indexOf('\nexport ')).split(/\s+/);
+    const paths = [...script.matchAll(/\{(\w+):=(.*?)\}/g)]
+      .filter(([, name]) => exported.includes(name!))
+      .map(([, name, value]) => [name, value]);
+    expect(paths).toContainEqual(['KAFKA_CONF_FILE', '/opt/bitnami/kafka/config/server.properties']);
+    const outcome = (variables: Variables) => {
+      const { dialect, settings, unknown, warnings } = read(variables, {});
+      return { dialect, settings, unknown, warnings };
+    };
+    for (const { variables: own } of brokersOf(image))
+      for (const variables of [own, { ...own, ALLOW_PLAINTEXT_LISTENER: 'yes' }])
+        expect(outcome({ ...Object.fromEntries(paths), ...variables })).toEqual(outcome(variables));
+  },
+);
+
 test('the next file is generated from the edits before the first one, and from nothing that is stale', () => {
   const files = {
     ...generated('broker.rack=stale'),
@@ -88,6 +107,11 @@ describe('the users of kafka-storage format', () => {
     expect(read({ ...NODE, KAFKA_LOG_DIRS: VOLUME }, formatted('/tmp/kafka-logs')).settings.has(USERS)).toBe(
       false,
     );
+  });
+
+  test("apply from the sample's directory if a variable names that of the original sample", () => {
+    const variables = { ...NODE, KAFKA_LOG_DIRS: '/tmp/kraft-combined-logs' };
+    expect(read(variables, formatted(VOLUME)).settings.get(USERS)).toContain('name=app');
   });
 
   test('are added to those of the variables', () => {
