@@ -26,7 +26,8 @@ RUN apt-get update && apt-get install -y --no-install-recommends curl net-tools 
   cd /usr/share && mkdir licenses && tar -czf licenses/debian.tar.gz doc/*/copyright && \
   rm -rf bash-completion doc gcc gdb info lintian locale man zoneinfo/right && \
   cd /sbin && rm -f -- *.bfs *.cramfs *.minix *getty *swap* blk* blockdev chcpu chmem fsck fsfreeze fstrim hwclock \
-    isosize losetup mkfs rtcwake sulogin wipefs zramctl
+    isosize losetup mkfs rtcwake sulogin wipefs zramctl && \
+  cd /usr/bin && rm -f -- addpart delpart dmesg lsblk lsirq lsmem partx resizepart wdctl
 COPY --from=program /usr/local/bin/pyralog /usr/local/bin/
 COPY --from=program /pyralog/dist/executable /usr/share/licenses/pyralog
 COPY docker /docker
