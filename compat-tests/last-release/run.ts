@@ -5,16 +5,24 @@
  * Name pages, or `names`, to run only those. The tutorials need what `npm run compat -- tutorials` needs.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { extractCommit } from '../../tests/support/earlier-build';
 import { earlierReleases } from '../../tests/support/releases';
 import { runOk } from '../process';
 import { Report } from '../report';
+import { SEQUELS } from '../tutorials/page';
 import { namesIn, REFERENCE_PAGES } from './names';
-
-const PAGE_FOLDERS = ['docs/start', 'docs/recipes'];
 
 /** What a reader does or sees differently. The changelog has each under "Before you upgrade", unless only a sentence differs. */
 const EDITS: readonly { readonly path: string; readonly from: string; readonly to: string }[] = [
@@ -29,7 +37,11 @@ async function prepareTree(tree: string): Promise<void> {
   await extractCommit(release.commit, tree, ['docs']);
   for (const path of (await runOk('git', ['ls-files', '-z', '--', ':!docs'])).split('\0').slice(0, -1))
     cpSync(path, join(tree, path));
-  for (const path of ['node_modules', 'dist']) symlinkSync(resolve(path), join(tree, path));
+  symlinkSync(resolve('node_modules'), join(tree, 'node_modules'));
+  // `npm pack` would leave out a link.
+  cpSync('dist', join(tree, 'dist'), { recursive: true });
+  // A sequel that is newer than the release has no commands.
+  for (const path of Object.values(SEQUELS).flat()) appendFileSync(join(tree, path), '');
   const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
   const earlierVersion = new RegExp(`(?<![\\d.])${release.version.replaceAll('.', '\\.')}(?!\\d)`, 'g');
   for (const path of readdirSync(join(tree, 'docs'), { recursive: true, encoding: 'utf8' }))
@@ -70,9 +82,7 @@ async function main(): Promise<void> {
   const tree = mkdtempSync(join(tmpdir(), 'pyralog-last-release-'));
   try {
     await prepareTree(tree);
-    const all = PAGE_FOLDERS.flatMap((folder) => readdirSync(join(tree, folder)))
-      .filter((name) => name.endsWith('.md'))
-      .map((name) => basename(name, '.md'));
+    const all = readdirSync(join(tree, 'docs/examples'));
     const chosen = process.argv.length > 2 ? process.argv.slice(2) : ['names', ...all];
     const pages = chosen.filter((name) => name !== 'names');
     if (chosen.includes('names') && !keepsNames(tree)) process.exitCode = 1;

@@ -36,7 +36,7 @@ export const pageOf = (name: string): string =>
   existsSync(`docs/recipes/${name}.md`) ? `docs/recipes/${name}.md` : `docs/start/${name}.md`;
 
 /** Pages that continue with the programs of a tutorial. Their commands run in this order, before its clean-up. */
-const SEQUELS: Readonly<Record<string, readonly string[]>> = {
+export const SEQUELS: Readonly<Record<string, readonly string[]>> = {
   debezium: ['docs/operate/cdc-restore.md', 'docs/operate/cdc-three-brokers.md'],
 };
 
