@@ -46,11 +46,14 @@ export async function checkCluster(cluster: Cluster, ofCaller: CheckOptions): Pr
   const found: Problem[] = [];
   const unchecked = new Set<string>();
   const groups = joined(groupReports);
+  const stuck = new Set(
+    ofClients.problems.filter(({ code }) => code === 'repeated-fetch').map(({ group }) => group),
+  );
   const check: Check = {
     cluster,
     options,
     groups: groups.filter(({ members }) => members > 0),
-    emptyGroups: groups.filter(({ members }) => members === 0),
+    emptyGroups: groups.filter(({ group, members }) => members === 0 && !stuck.has(group)),
     found(finding) {
       if (!outages?.silencedCodes.includes(finding.code)) found.push(currentProblem(options.nowMs, finding));
     },

@@ -19,6 +19,7 @@ export interface Check {
   readonly options: CheckOptions;
   /** Those that have members. */
   readonly groups: readonly GroupReport[];
+  /** Without those whose consumer fails on a record, because it leaves its group between its attempts. */
   readonly emptyGroups: readonly GroupReport[];
   found(finding: Finding): void;
   /** Something may be wrong without being listed. @param sentence  Says what was not checked, and why. */

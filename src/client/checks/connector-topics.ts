@@ -1,10 +1,12 @@
-/** Finds the topics of source connectors that another client has created, without the settings that the connector asks for. */
+/** Finds the topics of source connectors that lack the settings which the connector asks for. */
 import { DescribeConfigsRequest, DescribeConfigsResponse, ErrorCode } from '../../../protocol';
 import { type Command, suggestedCommand } from '../../text/command-line';
 import { counted } from '../../text/counted';
 import { visibleName } from '../../text/printable';
+import { recordLossOf } from '../../text/record-loss';
 import { ConfigSource, ResourceType } from '../admin/configs';
 import type { Connector } from '../cdc/connect-state';
+import { heartbeatTopicOf } from '../cdc/connector-topics';
 import { type WantedTopic, wantedTopicsOf } from '../cdc/topic-creation';
 import type { Topic } from '../cluster';
 import type { Check, Finding } from './check';
@@ -41,7 +43,9 @@ function findingOf(
   for (const [at, one] of other.entries()) differences.push([`${one.name}=${one.value}`, pairs[at]!]);
   if (pairs.length > 0)
     steps.push([
-      'If the records that the new settings do not keep may be deleted',
+      other.some(({ name, value }) => recordLossOf(name, value, wanted.configs.get(name)!) !== null)
+        ? 'If the records that the new settings do not keep may be deleted'
+        : 'To change the topic',
       ['topic alter', [name], pairs.flatMap((pair) => ['--set', pair])],
     ]);
   const replicaCount = partitions[0]?.replicas.length ?? 0;
@@ -69,7 +73,7 @@ function findingOf(
     severity: isChosen ? 'note' : 'warning',
     subject: { type: 'topic', name },
     topic: name,
-    cause: `The topic has ${differences.map(([has]) => has).join(' and ')}, but connector ${visibleName(connector)} asks for ${differences.map(([, asked]) => asked).join(' and ')}. Connect applies that only to a topic that it creates itself, and another client, such as a consumer, has probably created this one first.`,
+    cause: `The topic has ${differences.map(([has]) => has).join(' and ')}, but connector ${visibleName(connector)} asks for ${differences.map(([, asked]) => asked).join(' and ')}. Connect applies that only to a topic that it creates itself. Either the topic or the connector was changed later, or another client, such as a consumer, created the topic first.`,
     remedy: [
       ...sentences,
       'If the topic is right as it is, change topic.creation.* in the connector instead.',
@@ -86,7 +90,11 @@ export async function checkConnectorTopics(check: Check, connectors: readonly Co
     for (const topic of connector.topics) {
       if (all.size > TOPICS_MAX) break;
       const wanted = wantedOf(topic);
-      if (wanted !== null) all.set(topic, { connector: connector.name, wanted });
+      if (wanted === null) continue;
+      // Heartbeats are small and need not be kept, but the connector stops if it cannot write them.
+      const needed =
+        topic === heartbeatTopicOf(connector) ? { ...wanted, partitions: -1, configs: new Map() } : wanted;
+      all.set(topic, { connector: connector.name, wanted: needed });
     }
     await options.beforeReading?.();
   }

@@ -13,9 +13,16 @@ const LOST_POSITION = 'no longer available on the server';
 const LOST_POSITION_REMEDY =
   'The database has discarded changes that the connector has not read, so a restart does not help. Take a new snapshot into new topics, as docs/operate/cdc-restore.md describes.';
 
+const TOO_LARGE = 'RecordTooLargeException';
+const TOO_LARGE_REMEDY =
+  'Raise both producer.override.max.request.size of the connector and max.message.bytes of the topic that it writes to. Then run:';
+/** With a slot that PostgreSQL has invalidated, Debezium's task keeps starting, and logs only that it cannot obtain the slot. */
+const LOST_SLOT_HINT =
+  'In PostgreSQL, check pg_replication_slots. If the wal_status of the slot is "lost", changes are gone and a restart does not help, so follow docs/operate/cdc-restore.md. Otherwise look';
+
 const ended = (text: string): string => text.replace(/(?<![.?!])$/, '.');
 
-function* findingsOf({ failure, name, state, warning }: Connector): Generator<Finding> {
+function* findingsOf({ config, failure, name, state, warning }: Connector): Generator<Finding> {
   const subject = { type: 'connector', name } as const;
   const explain: Command = ['explain', [], optionWith('--connector', name)];
   const restart: Command = ['connector restart', [name]];
@@ -30,6 +37,7 @@ function* findingsOf({ failure, name, state, warning }: Connector): Generator<Fi
         restart,
       ),
       commands: [explain, restart],
+      ...(failure.includes(TOO_LARGE) && remedyWith(TOO_LARGE_REMEDY, restart)),
       ...(failure.includes(LOST_POSITION) && { remedy: LOST_POSITION_REMEDY, commands: [] }),
     };
   else if (state === 'PAUSED' || state === 'STOPPED')
@@ -40,13 +48,17 @@ function* findingsOf({ failure, name, state, warning }: Connector): Generator<Fi
       cause: `A user has ${state.toLowerCase()} the connector, so it copies no data.`,
       ...remedyWith('Delete it if it is no longer needed. To resume it, run:', ['connector resume', [name]]),
     };
+  const hasSlot = config?.['connector.class']?.endsWith('PostgresConnector');
   if (warning !== null)
     yield {
       code: 'connector-degraded',
       severity: 'warning',
       subject,
       cause: ended(`The data of the connector may not arrive: ${warning}`),
-      ...remedyWith("Look for the cause in the worker's log. For the details, run:", explain),
+      ...remedyWith(
+        `${hasSlot ? LOST_SLOT_HINT : 'Look'} for the cause in the worker's log. For the details, run:`,
+        explain,
+      ),
     };
 }
 

@@ -12,6 +12,7 @@ import type { Check } from './check';
 const HOUR_MS = 3_600_000;
 const RECENT_MS = 5 * 60_000;
 const REBALANCES_MIN = 4;
+const CALM_MS_MIN = 60_000;
 /** Each costs a request. */
 const LOOK_UPS_MAX = 200;
 const STOPPED_LOOK_UPS_MAX = 20;
@@ -111,16 +112,23 @@ export async function checkStoppedGroups({ cluster, emptyGroups, found, options 
   }
 }
 
+/** Whether the group has been calm for much longer than between any two of these rebalances. */
+function hasSettled(timesMs: readonly number[], nowMs: number): boolean {
+  const sorted = timesMs.toSorted((left, right) => left - right);
+  const pausesMs = sorted.slice(1).map((atMs, index) => atMs - sorted[index]!);
+  return nowMs - sorted.at(-1)! > Math.max(CALM_MS_MIN, 2 * Math.max(...pausesMs));
+}
+
 export async function checkRebalances({ cluster, found, groups, options }: Check): Promise<void> {
   if (groups.length === 0) return;
   const { events } = await gatherEvents(cluster, { kinds: ['rebalance'], limit: 1_000 });
-  const counts = new Map<string | undefined, number>();
+  const times = new Map<string | undefined, number[]>();
   for (const { atMs, group } of events)
-    if (options.nowMs - atMs <= RECENT_MS) counts.set(group, (counts.get(group) ?? 0) + 1);
+    if (options.nowMs - atMs <= RECENT_MS) times.set(group, [...(times.get(group) ?? []), atMs]);
   for (const { group, members, type } of groups) {
-    const count = counts.get(group) ?? 0;
+    const count = times.get(group)?.length ?? 0;
     // In a rolling restart, every member leaves and joins once.
-    if (count < REBALANCES_MIN + 2 * members) continue;
+    if (count < REBALANCES_MIN + 2 * members || hasSettled(times.get(group)!, options.nowMs)) continue;
     // Connect's workers rebalance whenever a connector is created, changed or deleted.
     if (type === 'classic' && (await describeWorkers(cluster, group)) !== null) continue;
     found({

@@ -2,6 +2,7 @@ import { checkCluster } from '../../../../src/client/checks/check-cluster';
 import { Input } from '../../../../src/services/console/server/input';
 import { overview } from '../../../../src/services/console/server/overview';
 import { calls } from '../../../../src/services/console/server/routes';
+import { currentProblem } from '../../../../src/telemetry/problem';
 import { SeededRandom } from '../../../sim/random';
 import { useFastClock } from '../../../support/fast-clock';
 import { hostileName } from '../../../support/hostile-names';
@@ -97,6 +98,7 @@ test('a rejected schema keeps its reason, and not the old schema that follows it
 });
 
 test.each([
+  ['RecordTooLargeException: 2097596 bytes', /max\.request\.size .* max\.message\.bytes .* restart c$/],
   ['Connection refused', /pyralog connector restart c$/],
   [
     'The connector is trying to read change stream, but this is no longer available on the server',
@@ -106,6 +108,17 @@ test.each([
   await startConnect();
   await putStatus('connector-c', 'FAILED', `io.Failure: ${message}`);
   expect((await check()).problems[0]!.remedy).toMatch(remedy);
+});
+
+test.each([
+  [DEBEZIUM, /^In PostgreSQL, check pg_replication_slots.* worker's log/],
+  [{ 'connector.class': 'io.debezium.connector.mysql.MySqlConnector' }, /^Look for the cause/],
+])('the remedy for a task of %j that does not start matches %s', async (properties, remedy) => {
+  await startConnect();
+  await run('put', 'configs', `connector-c ${JSON.stringify({ properties })}`);
+  await putStatus('connector-c', 'RUNNING');
+  await putStatus('task-c-0', 'UNASSIGNED');
+  expect((await check('admin', 120_000)).problems[0]!.remedy).toMatch(remedy);
 });
 
 test.each([500, 5_000, 30_000])('a cause of %i characters keeps both of its ends', async (length) => {
@@ -156,6 +169,25 @@ test.each([
   expect((await check()).found).toEqual(expected);
 });
 
+test.each([
+  [0, 50_000, ['warning frequent-rebalances g']],
+  [0, 70_000, []],
+  [50, 90_000, ['warning frequent-rebalances g']],
+  [50, 110_000, []],
+])(
+  'a group has rebalanced with a pause of %i s, and then been calm for %i ms',
+  async (pause, calmMs, expected) => {
+    simulated = await new SimulatedConsole(1).start();
+    await run('create', 't', '[[1]]');
+    const rebalance = () =>
+      run('event', 'info', JSON.stringify({ kind: 'rebalance', group: 'g', message: 'again' }));
+    for (let done = 0; done < 5; done++) await rebalance();
+    await run('wait', String(pause));
+    await run('heartbeat', 'g', 'consumer a 0 t');
+    expect((await check('admin', calmMs)).found).toEqual(expected);
+  },
+);
+
 const COMPACT = { 'default.cleanup.policy': 'compact' };
 const LOGS = { ...COMPACT, groups: 'logs', 'logs.include': 'x, shop\\..*' };
 
@@ -193,6 +225,31 @@ test.each([
   expect(await check()).toMatchObject({ found, unchecked: [] });
 });
 
+test.each([
+  ['shop.people', 'cleanup.policy', 'compact', [expect.stringMatching(/^If the records .* may be deleted/)]],
+  ['shop.people', 'retention.ms', '1000', [expect.stringMatching(/^If the records .* may be deleted/)]],
+  ['shop.people', 'retention.ms', '-1', [expect.stringMatching(/^To change the topic/)]],
+  ['shop.people', 'max.message.bytes', '5000000', [expect.stringMatching(/^To change the topic/)]],
+  ['__debezium-heartbeat.shop', 'max.message.bytes', '5000000', []],
+  ['__debezium-heartbeat.shop', 'replication.factor', '3', [expect.stringMatching(/^To add the replicas/)]],
+])('the remedy if %s lacks %s=%s', async (topic, key, value, remedies) => {
+  await startConnect({ 'log.retention.ms': '600000' });
+  await create(topic);
+  const properties = {
+    'topic.prefix': 'shop',
+    'topic.creation.default.partitions': '1',
+    [`topic.creation.default.${key}`]: value,
+  };
+  await run('put', 'configs', `connector-c ${JSON.stringify({ properties })}`);
+  await putStatus('connector-c', 'RUNNING');
+  await run(
+    'put',
+    'status',
+    `status-topic-${topic}:connector-c ${JSON.stringify({ topic: { name: topic, connector: 'c' } })}`,
+  );
+  expect((await check()).problems.map(({ remedy }) => remedy)).toEqual(remedies);
+});
+
 test('a broker that is down is listed with its partitions, also for a user who sees only a topic', async () => {
   simulated = await new SimulatedConsole(3).start();
   for (const topic of ['t', 'hidden']) await run('create', topic, '[[1],[3]]');
@@ -228,4 +285,24 @@ test.each([
   for (const group of ['g', 'unused']) await run('commit', group, '{"t-0":1}');
   for (const epoch of [0, -1]) await run('heartbeat', 'g', `consumer m ${epoch} t`);
   expect([(await check()).found, (await check('admin', 90_000_000)).found]).toEqual([expected, []]);
+});
+
+test('a consumer that fails on a record, and leaves between its attempts, is not reported as stopped', async () => {
+  simulated = await new SimulatedConsole(1).start();
+  await run('create', 't', '[[1]]');
+  await run('append', 't-0', '0:a 1:b');
+  for (const group of ['stuck', 'other']) {
+    await run('commit', group, '{"t-0":1}');
+    for (const epoch of [0, -1]) await run('heartbeat', group, `consumer m ${epoch} t`);
+  }
+  const problem = currentProblem(0, {
+    code: 'repeated-fetch',
+    severity: 'warning',
+    subject: { type: 'group', name: 'stuck' },
+    group: 'stuck',
+    cause: 'It is stuck.',
+    remedy: 'Correct it.',
+  });
+  simulated.services.problems.note({ ...problem, audience: 'anyone' });
+  expect((await check()).found).toEqual(['warning repeated-fetch stuck', 'note group-stopped other']);
 });

@@ -1,5 +1,7 @@
 /** The values of topic and broker settings, as people type and read them. */
+
 import { durationMs } from '../../../../text/duration';
+import { recordLossOf } from '../../../../text/record-loss';
 import { ApiError } from './failure';
 import { bytes, duration } from './format';
 
@@ -49,7 +51,6 @@ export function parseSettings(text: string): Record<string, string> {
   return Object.fromEntries(settings);
 }
 
-const LIMIT_OF_DATA = /(?:^|\.)retention\.(?:ms|minutes|hours|bytes)$/;
 const OF_ACCESS = /^(?:max\.connection|(?:advertised\.)?listeners?\b|ssl\.|sasl\.|principal\.|console\.)/;
 
 /**
@@ -60,15 +61,11 @@ const OF_ACCESS = /^(?:max\.connection|(?:advertised\.)?listeners?\b|ssl\.|sasl\
 export function riskOf(name: string, before: string | null, after: string | null): string | null {
   if (after === before) return null;
   if (OF_ACCESS.test(name)) return 'A wrong value can lock out all clients, and this console too.';
-  if (LIMIT_OF_DATA.test(name)) {
-    const limitOf = (value: string | null): number =>
-      value === null || Number(value) < 0 ? Infinity : Number(value);
-    if (after !== null && limitOf(after) >= limitOf(before)) return null;
+  const loss = recordLossOf(name, before, after);
+  if (loss === 'limit') {
     const limit = after === null ? 'the default limit' : readable({ name, value: after }) || after;
     return `Data beyond ${limit} will be deleted for good.`;
   }
-  if (!name.endsWith('cleanup.policy')) return null;
-  const adds = (policy: string): boolean => (after ?? policy).includes(policy) && !before?.includes(policy);
-  if (adds('delete')) return 'Records beyond the retention limits may be deleted for good.';
-  return adds('compact') ? 'All but the last record of each key may be deleted for good.' : null;
+  if (loss === 'delete') return 'Records beyond the retention limits may be deleted for good.';
+  return loss === 'compact' ? 'All but the last record of each key may be deleted for good.' : null;
 }
