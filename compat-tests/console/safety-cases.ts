@@ -115,6 +115,7 @@ export const safetyCases: readonly Case[] = [
       await tab.sees('main', '1 fault is active');
       await produce(tab, 'lost');
       await tab.sees('main', 'the disk of broker 1 has failed');
+      await tab.discard();
       await tab.visit('tests');
       await tab.click('Restart broker 1');
       await tab.sees('.toast', 'remove fault 1 first');
