@@ -104,7 +104,7 @@ export async function checkStoppedGroups({ cluster, emptyGroups, found, options 
     await options.beforeReading?.();
     if ((await findFirst({ topic, partition, startOffset, endOffset })) === 'none') continue;
     found({
-      ...about(group, 'If it should be running, start its consumers. To see why they left, run:'),
+      ...about(group, 'Start its consumers. To see why they left, run:'),
       code: 'group-stopped',
       severity: 'note',
       cause: `All members have left the group, and records wait for it in topic ${topic}.`,
