@@ -24,7 +24,7 @@ const SCREENS: readonly (readonly [string, string, string?])[] = [
   ['topics/orders?record=orders:0:100', 'Leader epoch', 'Edit and resend'],
   ['groups/shipping', 'Assignor', 'Reset offsets'],
   ['overview', 'ledger-1', 'Go to'],
-  ['topics', 'page-views', 'Create topic'],
+  ['topics', ' partitions ·', 'Create topic'],
   ['topics/shop.public.customers?record=shop.public.customers:0:36', 'Before'],
   ['topics/orders?view=fields', 'header.trace'],
   ['topics/orders/partitions', 'topic id'],
