@@ -180,6 +180,7 @@ test('a standstill counts only reports that were made after the quiet time', () 
         error: null,
         problems: [],
         groupsInSource: [],
+        groupsRewound: [],
         partitionCount: 1,
         offsetsChecksum: 1,
       },
