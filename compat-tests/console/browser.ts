@@ -106,7 +106,9 @@ export class Tab {
 
   /** Call before the first visit. Firefox cannot emulate the system's preference, so it gets the console's own setting. */
   async prefer(colorScheme: 'light' | 'dark'): Promise<void> {
-    if (isFirefox) await this.page.addInitScript(`localStorage.setItem('pyralog.theme', '${colorScheme}')`);
+    // The script also runs on about:blank, which has no storage.
+    const script = `if (location.host) localStorage.setItem('pyralog.theme', '${colorScheme}')`;
+    if (isFirefox) await this.page.addInitScript(script);
     else await this.page.emulateMedia({ colorScheme });
   }
 
