@@ -184,7 +184,12 @@ export const everyChangeCases: readonly Case[] = [
       isSlow: true,
       timeoutMs: 600_000,
       async run(context) {
-        await tryAll(context, await startBroker(SEED, ['--test-controls', '--registry-port', '0', ...ACCESS]), connection, CHANGES);
+        await tryAll(
+          context,
+          await startBroker(SEED, ['--test-controls', '--registry-port', '0', ...ACCESS]),
+          connection,
+          CHANGES,
+        );
       },
     }),
   ),
