@@ -79,7 +79,7 @@ export const decodingCases: readonly Case[] = [
     async run({ shop }) {
       const { tab } = await shop();
       const send = async (text: string): Promise<void> => {
-        await tab.sees('dialog', "Connect's JSON");
+        await tab.counts(tab.page.locator('dialog option:checked', { hasText: "Connect's JSON" }), 1);
         await tab.page.getByLabel('Value', { exact: true }).last().fill(text);
         await tab.click('Send');
       };
