@@ -318,8 +318,8 @@ export interface BrokerTest {
   fault(rule: FaultRule): number;
   /** Lists the injected faults with their counters. */
   faults(): readonly OrderedFault[];
-  /** Removes one fault, or all of them if no id is passed. */
-  removeFault(id?: number): void;
+  /** Removes one fault, or all of them if no id is passed. After a full disk, await it: the broker takes a moment to notice the space. */
+  removeFault(id?: number): Promise<void>;
   /** Waits until a fault has hit once, or `hits` times. */
   waitForFault(id: number, options?: WaitOptions & { readonly hits?: number | undefined }): Promise<string>;
   /** Waits until a group of any type has members, or exactly `members`, and all have their assignments. */

@@ -213,23 +213,39 @@ export class TestControls implements Controlled {
 
   /** A full disk rejects the very next record. */
   #fillDisks(faults: readonly OrderedFault[]): void {
-    for (const { rule } of faults) {
-      if (rule.disk !== 'full') continue;
-      for (const { nodeId, upkeep } of this.#world?.brokers.filter(isRunning) ?? []) {
-        if ((rule.node ?? nodeId) !== nodeId) continue;
-        this.#disks.get(nodeId)?.fill();
-        upkeep.assumeDiskFull();
-      }
+    for (const { nodeId, upkeep } of this.#filledBy(faults)) {
+      this.#disks.get(nodeId)?.fill();
+      upkeep.assumeDiskFull();
     }
+  }
+
+  /** The running brokers whose disk is full under these faults. */
+  #filledBy(faults: readonly OrderedFault[]): readonly RunningBroker[] {
+    return (this.#world?.brokers.filter(isRunning) ?? []).filter(({ nodeId }) =>
+      faults.some(({ rule }) => rule.disk === 'full' && (rule.node ?? nodeId) === nodeId),
+    );
   }
 
   faults(): readonly OrderedFault[] {
     return this.#faults.list();
   }
 
-  /** Without an id, removes all faults. */
-  removeFault(id?: number): void {
+  /** Without an id, removes all faults. The promise waits for the brokers whose disk was full to notice the space. */
+  removeFault(id?: number): Promise<void> {
+    const before = this.#filledBy(this.#faults.list());
     if (!this.#faults.remove(id) && id !== undefined) throw new TestControlError(`there is no fault ${id}`);
+    const after = this.#filledBy(this.#faults.list());
+    return this.#untilRoom(before.filter((broker) => !after.includes(broker)));
+  }
+
+  async #untilRoom(brokers: readonly RunningBroker[]): Promise<void> {
+    if (brokers.length === 0) return;
+    await this.#operations.until(async () => {
+      const reports = await Promise.all(
+        brokers.filter(isRunning).map(({ services }) => services.diskReport()),
+      );
+      return reports.every((report) => report?.remedy !== 'space');
+    });
   }
 
   /** Starts recording client requests. */

@@ -85,9 +85,9 @@ const commands: Readonly<
     return { id, ...(warnings.length > 0 && { warnings }) };
   },
   faults: (controls) => ({ faults: controls.faults() }),
-  'remove-fault': (controls, { id }) => {
+  'remove-fault': async (controls, { id }) => {
     const removed = id === undefined ? counted(controls.faults().length, 'fault') : `fault ${id}`;
-    controls.removeFault(id as number | undefined);
+    await controls.removeFault(id as number | undefined);
     const warnings = controls
       .failedNodes()
       .map((node) => `The disk of node ${node} has failed, so it writes nothing until it restarts`);

@@ -1,4 +1,6 @@
 // The words of a test over HTTP, as a program in any language says them, and in a file.
+import { createTopic } from '../../../src/client/admin/topics';
+import { Cluster } from '../../../src/client/cluster';
 import { Broker } from '../../../src/embedded';
 import { TestControls } from '../../../src/test-controls/controls';
 import { injectFaults } from '../../../src/test-controls/fault-file';
@@ -75,6 +77,27 @@ test.each([{ times: 1 }, { skip: 2 }, { probability: 0.5 }])(
     expect(controls.faults()).toHaveLength(2);
   },
 );
+
+test('a topic can be created as soon as the fault of a full disk has been removed', async () => {
+  const client = new Cluster({
+    bootstrap: [{ host: '127.0.0.1', port: broker.port }],
+    clientId: 'test',
+    timeoutMs: 30_000,
+  });
+  const create = (name: string) =>
+    createTopic(client, { name, partitions: 1, replicationFactor: 1, configs: [], assignments: [] }, false);
+  const removals = [() => say('remove-fault'), () => broker.test.removeFault()];
+  try {
+    for (const [at, remove] of removals.entries()) {
+      broker.test.fault({ disk: 'full' });
+      await expect(create(`after-${at}`)).rejects.toThrow('is full');
+      await remove();
+      await create(`after-${at}`);
+    }
+  } finally {
+    await client.close();
+  }
+});
 
 test('a body that is no JSON, a web page, a broker that is not for tests', async () => {
   expect(await say('advance', '{')).toMatchObject([
