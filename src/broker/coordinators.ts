@@ -132,6 +132,7 @@ export class Coordinators {
       brokers: this.brokers,
       allocateProducerId: (done) => services().metadata.allocateProducerId(done),
       transactionVersion: () => services().metadata.image.features.get(TRANSACTION_VERSION) ?? 0,
+      onInherited: (transaction) => services().awaitedOffsets.inherit(transaction),
     });
   }
 

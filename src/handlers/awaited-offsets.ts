@@ -5,47 +5,120 @@
  * has left that broker out since, the client waits without a timeout until any of its connections opens or closes. So the
  * transaction coordinator closes its connection to the client if the offsets do not arrive.
  */
+import {
+  AddPartitionsToTxnRequest,
+  ApiVersionsRequest,
+  MetadataRequest,
+  SaslAuthenticateRequest,
+  SaslHandshakeRequest,
+} from '../../protocol';
+import type { UnfinishedTransaction } from '../coordinator/transaction/types';
 import type { MonotonicClock, Timer } from '../host/host';
+import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { isLibrdkafka } from '../telemetry/client-software';
-import type { ConnectionDetails } from '../telemetry/counters';
+import type { ConnectionInfo } from './handler';
 
 /** Longer than an election, and than the second that librdkafka leaves between two searches for a coordinator. */
 export const OFFSETS_WAIT_MS = 1_500;
+/** How often new connections are closed for one transaction. The client ignores an event that closely follows another. */
+export const SWEEPS_MAX = 5;
+/** A connection is new for this long, which covers the loading of a coordinator and all sweeps. */
+const NEW_MS = 15_000;
+/** A new connection that has been silent for this long is not about to send its first request. */
+const SILENT_MS = 1_000;
 
-/** The part of `ConnectionInfo` that this needs. */
-interface Client {
-  readonly client?: Pick<ConnectionDetails, 'software'> & { end(): void };
-}
+/** All that a waiting client sends on a new connection to its transaction coordinator. */
+const KEYS_WHILE_WAITING: ReadonlySet<number> = new Set(
+  [
+    ApiVersionsRequest,
+    SaslHandshakeRequest,
+    SaslAuthenticateRequest,
+    MetadataRequest,
+    AddPartitionsToTxnRequest,
+  ].map(({ apiKey }) => apiKey),
+);
+
+type Client = Pick<ConnectionInfo, 'activity' | 'client'>;
 
 export const awaitsOffsetsOf = ({ client }: Client): boolean => isLibrdkafka(client?.software?.name);
 
-export class AwaitedOffsets {
-  readonly #clock: MonotonicClock;
-  /** By transactional id. */
-  readonly #timers = new Map<string, Timer>();
+const takesOffsets = ({ partitions, state }: UnfinishedTransaction): boolean =>
+  state === 'Ongoing' && partitions.has(CONSUMER_OFFSETS_TOPIC_NAME);
 
-  constructor(clock: MonotonicClock) {
-    this.#clock = clock;
+function mayBeWaiting(connection: Client, nowMs: number): boolean {
+  const { activity, client } = connection;
+  return (
+    awaitsOffsetsOf(connection) &&
+    nowMs - activity!.openedMs <= NEW_MS &&
+    nowMs - client!.lastActiveMs >= SILENT_MS &&
+    activity!.requests.every((count, apiKey) => count === 0 || KEYS_WHILE_WAITING.has(apiKey))
+  );
+}
+
+export interface AwaitedOffsetsOptions {
+  readonly clock: MonotonicClock;
+  readonly connections: () => readonly Client[];
+  readonly transactions: () => readonly UnfinishedTransaction[];
+}
+
+export class AwaitedOffsets {
+  readonly #options: AwaitedOffsetsOptions;
+  /** By transactional id, for the producers whose connection is known. */
+  readonly #timers = new Map<string, Timer>();
+  /** By transactional id, for the producers that have had to reconnect: no request names them on their new connection. */
+  readonly #sweepsLeft = new Map<string, number>();
+  #nextSweep: Timer | null = null;
+
+  constructor(options: AwaitedOffsetsOptions) {
+    this.#options = options;
   }
 
   /** AddOffsetsToTxn has succeeded on this connection. */
   expect(transactionalId: string, connection: Client): void {
     this.forget(transactionalId);
     if (!awaitsOffsetsOf(connection)) return;
-    const timer = this.#clock.after(OFFSETS_WAIT_MS, () => {
+    const timer = this.#options.clock.after(OFFSETS_WAIT_MS, () => {
       this.#timers.delete(transactionalId);
       connection.client!.end();
+      this.#sweepFor(transactionalId);
     });
     this.#timers.set(transactionalId, timer);
+  }
+
+  /** This broker has become the transaction's coordinator. The log does not say whether the offsets have arrived. */
+  inherit(transaction: UnfinishedTransaction): void {
+    if (takesOffsets(transaction)) this.#sweepFor(transaction.transactionalId);
   }
 
   /** The group's coordinator has received the offsets. */
   forget(transactionalId: string): void {
     this.#timers.get(transactionalId)?.cancel();
     this.#timers.delete(transactionalId);
+    this.#sweepsLeft.delete(transactionalId);
   }
 
   close(): void {
     for (const transactionalId of this.#timers.keys()) this.forget(transactionalId);
+    this.#nextSweep?.cancel();
+  }
+
+  #sweepFor(transactionalId: string, count = SWEEPS_MAX): void {
+    this.#sweepsLeft.set(transactionalId, count);
+    this.#nextSweep ??= this.#options.clock.after(OFFSETS_WAIT_MS, () => this.#sweep());
+  }
+
+  #sweep(): void {
+    const { clock, connections, transactions } = this.#options;
+    const before = new Map(this.#sweepsLeft);
+    this.#sweepsLeft.clear();
+    this.#nextSweep = null;
+    const waiting = transactions().filter((one) => before.has(one.transactionalId) && takesOffsets(one));
+    if (waiting.length === 0) return;
+    for (const connection of connections())
+      if (mayBeWaiting(connection, clock.nowMs())) connection.client!.end();
+    for (const { transactionalId } of waiting) {
+      const count = before.get(transactionalId)! - 1;
+      if (count > 0) this.#sweepFor(transactionalId, count);
+    }
   }
 }

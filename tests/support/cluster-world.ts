@@ -9,7 +9,7 @@ import { createWorld, SimulatedMachine } from '../sim/host';
 import { lineLogger, replicasPerTurn } from './fixtures';
 import { decodeReply, elapse, elapseUntil, MemoryClient } from './memory-client';
 
-const CLIENT_PORT = 9092;
+export const CLIENT_PORT = 9092;
 const PEER_PORT = 9093;
 
 export interface ClusterWorldOptions extends Pick<BrokerOptions, 'loadSchemaChecker'> {

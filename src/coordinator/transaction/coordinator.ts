@@ -71,6 +71,8 @@ export interface LocalTransactionCoordinatorOptions {
   ) => void;
   /** Finalized level of `transaction.version`. */
   readonly transactionVersion: () => number;
+  /** Called for each unfinished transaction whose coordinator this node has become. */
+  readonly onInherited: (transaction: UnfinishedTransaction) => void;
 }
 
 export interface KnownTransactions {
@@ -519,7 +521,9 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     const { issuedIds } = this.#options.host;
     if (issuedIds !== undefined)
       for (const one of transactions.values()) issuedIds.noteProducer(one.transactionalId, heldBy(one));
-    const endings = [...transactions.inProgress()].filter(isPrepared).map((one) => this.#newEnding(led, one));
+    const inherited = [...transactions.inProgress()];
+    for (const transaction of inherited) this.#options.onInherited(transaction);
+    const endings = inherited.filter(isPrepared).map((one) => this.#newEnding(led, one));
     for (const ending of endings) this.#end(led, ending);
   }
 

@@ -15,6 +15,7 @@ import type { MemoryClient } from '../../config/memory-limits';
 import type { RespondWhen } from '../../replicated/machine';
 import type { Abort } from '../../telemetry/causes';
 import type { CommitsReport } from '../../telemetry/reports';
+import type { PartitionSet } from './transaction';
 
 /** As in the responses to DescribeTransactions and ListTransactions. */
 export type TransactionState =
@@ -106,6 +107,7 @@ export interface UnfinishedTransaction extends ProducerIdentity {
   readonly transactionalId: string;
   readonly state: TransactionState;
   readonly startMs: number;
+  readonly partitions: PartitionSet;
 }
 
 export interface TransactionCoordinator {

@@ -8,10 +8,13 @@ import {
   FindCoordinatorResponse,
   InitProducerIdRequest,
   InitProducerIdResponse,
+  MetadataRequest,
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
 } from '../../../protocol';
-import { OFFSETS_WAIT_MS } from '../../../src/handlers/awaited-offsets';
+import { OFFSETS_WAIT_MS, SWEEPS_MAX } from '../../../src/handlers/awaited-offsets';
+import { CLIENT_PORT } from '../../support/cluster-world';
+import { MemoryClient } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
 
 /** A producer whose transaction and group have different coordinators. */
@@ -42,6 +45,28 @@ async function producerOf(clientSoftwareName: string, config: Record<string, str
   const producer = { transactionalId, producerId, producerEpoch, groupId: group.key };
   const connection = cluster.node(nodeId).client!;
   return {
+    cluster,
+    /** Ends the transaction's coordinator, and returns the next one. */
+    async move(how: 'stop' | 'crash') {
+      await cluster[how](nodeId);
+      await cluster.pass(500);
+      const body = { keyType: 1, coordinatorKeys: [transactionalId] };
+      const found = await cluster.request(
+        group.nodeId,
+        FindCoordinatorRequest,
+        FindCoordinatorResponse,
+        4,
+        body,
+      );
+      return found.coordinators[0]!.nodeId;
+    },
+    /** Opens a connection as librdkafka does to a transaction coordinator. */
+    async connect(id = nodeId, name = clientSoftwareName) {
+      const client = await MemoryClient.connect(cluster.world, CLIENT_PORT, cluster.node(id).machine.address);
+      client.send(ApiVersionsRequest, 3, { clientSoftwareName: name, clientSoftwareVersion: '1' });
+      client.send(MetadataRequest, 12, { topics: [] });
+      return client;
+    },
     async addOffsets(epoch = producerEpoch) {
       const body = { ...producer, producerEpoch: epoch };
       return (await cluster.request(nodeId, AddOffsetsToTxnRequest, AddOffsetsToTxnResponse, 0, body))
@@ -94,4 +119,53 @@ test('the connection of another client stays open', async () => {
   const producer = await producerOf('apache-kafka-java');
   expect(await producer.addOffsets()).toBe(ErrorCode.NONE);
   expect(await producer.isClosedAfter(2 * OFFSETS_WAIT_MS)).toBe(false);
+});
+
+test.each(['stop', 'crash'] as const)(
+  "after a %s of the coordinator, the next one closes only librdkafka's new and silent connections",
+  async (how) => {
+    const producer = await producerOf('librdkafka');
+    const old = [await producer.connect(1), await producer.connect(2), await producer.connect(3)];
+    await producer.cluster.pass(20_000);
+    expect(await producer.addOffsets()).toBe(ErrorCode.NONE);
+    const nextId = await producer.move(how);
+    const waiting = await producer.connect(nextId);
+    const java = await producer.connect(nextId, 'apache-kafka-java');
+    const working = await producer.connect(nextId);
+    working.send(FindCoordinatorRequest, 4, { keyType: 1, coordinatorKeys: ['a'] });
+    await producer.cluster.pass(2 * OFFSETS_WAIT_MS);
+    const closed = [waiting, java, working, old[nextId - 1]!].map(({ isClosed }) => isClosed);
+    expect(closed).toEqual([true, false, false, false]);
+  },
+);
+
+test('the next coordinator closes nothing if the offsets reach their group', async () => {
+  const producer = await producerOf('librdkafka');
+  expect(await producer.addOffsets()).toBe(ErrorCode.NONE);
+  const idle = await producer.connect(await producer.move('stop'));
+  expect(await producer.commitOffsets()).toBe(ErrorCode.NONE);
+  await producer.cluster.pass(3 * OFFSETS_WAIT_MS);
+  expect(idle.isClosed).toBe(false);
+});
+
+test('a client that misses the first event gets a limited number of further ones', async () => {
+  const producer = await producerOf('librdkafka');
+  expect(await producer.addOffsets()).toBe(ErrorCode.NONE);
+  expect(await producer.isClosedAfter(OFFSETS_WAIT_MS + 100)).toBe(true);
+  const closed = [];
+  for (let count = 0; count <= SWEEPS_MAX; count++) {
+    const connection = await producer.connect();
+    await producer.cluster.pass(OFFSETS_WAIT_MS);
+    closed.push(connection.isClosed);
+  }
+  expect(closed).toEqual([...Array(SWEEPS_MAX).fill(true), false]);
+});
+
+test('a connection stays open in its first second, in which any client may still be starting', async () => {
+  const producer = await producerOf('librdkafka');
+  expect(await producer.addOffsets()).toBe(ErrorCode.NONE);
+  await producer.cluster.pass(2 * OFFSETS_WAIT_MS - 500);
+  const connection = await producer.connect();
+  await producer.cluster.pass(700);
+  expect(connection.isClosed).toBe(false);
 });

@@ -73,6 +73,7 @@ export class TransactionWorld {
         else host.monotonic.after(this.allocationMs, allocate);
       },
       transactionVersion: () => this.level,
+      onInherited: () => {},
     });
     this.coordinator.attach(0, 1, this.partitions.create(0, topicConfig()), () => 1 << 20);
   }
