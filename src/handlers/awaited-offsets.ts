@@ -15,8 +15,9 @@ import {
 import type { UnfinishedTransaction } from '../coordinator/transaction/types';
 import type { MonotonicClock, Timer } from '../host/host';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
+import type { ClientActivity } from '../telemetry/client-activity';
 import { isLibrdkafka } from '../telemetry/client-software';
-import type { ConnectionInfo } from './handler';
+import type { ConnectionDetails } from '../telemetry/counters';
 
 /** Longer than an election, and than the second that librdkafka leaves between two searches for a coordinator. */
 export const OFFSETS_WAIT_MS = 1_500;
@@ -38,7 +39,16 @@ const KEYS_WHILE_WAITING: ReadonlySet<number> = new Set(
   ].map(({ apiKey }) => apiKey),
 );
 
-type Client = Pick<ConnectionInfo, 'activity' | 'client'>;
+/** The part of `ConnectionInfo` that this needs. */
+interface Client {
+  readonly activity?: ClientActivity | undefined;
+  readonly client?: Pick<ConnectionDetails, 'software'> & {
+    readonly isEmpty: boolean;
+    readonly lastActiveMs: number;
+    end(): void;
+    endWriting(): void;
+  };
+}
 
 export const awaitsOffsetsOf = ({ client }: Client): boolean => isLibrdkafka(client?.software?.name);
 
@@ -49,6 +59,7 @@ function mayBeWaiting(connection: Client, nowMs: number): boolean {
   const { activity, client } = connection;
   return (
     awaitsOffsetsOf(connection) &&
+    client!.isEmpty &&
     nowMs - activity!.openedMs <= NEW_MS &&
     nowMs - client!.lastActiveMs >= SILENT_MS &&
     activity!.requests.every((count, apiKey) => count === 0 || KEYS_WHILE_WAITING.has(apiKey))
@@ -58,6 +69,7 @@ function mayBeWaiting(connection: Client, nowMs: number): boolean {
 export interface AwaitedOffsetsOptions {
   readonly clock: MonotonicClock;
   readonly connections: () => readonly Client[];
+  readonly isOnlyBroker: () => boolean;
   readonly transactions: () => readonly UnfinishedTransaction[];
 }
 
@@ -108,14 +120,16 @@ export class AwaitedOffsets {
   }
 
   #sweep(): void {
-    const { clock, connections, transactions } = this.#options;
+    const { clock, connections, isOnlyBroker, transactions } = this.#options;
     const before = new Map(this.#sweepsLeft);
     this.#sweepsLeft.clear();
     this.#nextSweep = null;
     const waiting = transactions().filter((one) => before.has(one.transactionalId) && takesOffsets(one));
-    if (waiting.length === 0) return;
+    // If the only broker closes the connection of an idle client, that client reports that all brokers are down.
+    if (waiting.length === 0 || isOnlyBroker()) return;
+    // The connection may be that of a producer with acks=0, whose first record crosses the close and must still be stored.
     for (const connection of connections())
-      if (mayBeWaiting(connection, clock.nowMs())) connection.client!.end();
+      if (mayBeWaiting(connection, clock.nowMs())) connection.client!.endWriting();
     for (const { transactionalId } of waiting) {
       const count = before.get(transactionalId)! - 1;
       if (count > 0) this.#sweepFor(transactionalId, count);

@@ -68,6 +68,8 @@ export interface ConnectionInfo {
     readonly isEmpty: boolean;
     readonly lastActiveMs: number;
     end(): void;
+    /** The client sees the connection close. Requests that it has sent by then still run. */
+    endWriting(): void;
   };
   /** See `OldProducers.note`. */
   oldProducer?: OldProducer | undefined;

@@ -15,7 +15,6 @@ import type { MemoryClient } from '../../config/memory-limits';
 import type { RespondWhen } from '../../replicated/machine';
 import type { Abort } from '../../telemetry/causes';
 import type { CommitsReport } from '../../telemetry/reports';
-import type { PartitionSet } from './transaction';
 
 /** As in the responses to DescribeTransactions and ListTransactions. */
 export type TransactionState =
@@ -107,7 +106,8 @@ export interface UnfinishedTransaction extends ProducerIdentity {
   readonly transactionalId: string;
   readonly state: TransactionState;
   readonly startMs: number;
-  readonly partitions: PartitionSet;
+  /** By topic. */
+  readonly partitions: ReadonlyMap<string, ReadonlySet<number>>;
 }
 
 export interface TransactionCoordinator {

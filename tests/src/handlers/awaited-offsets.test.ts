@@ -17,10 +17,14 @@ import { CLIENT_PORT } from '../../support/cluster-world';
 import { MemoryClient } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
 
-/** A producer whose transaction and group have different coordinators. */
-async function producerOf(clientSoftwareName: string, config: Record<string, string> = {}) {
-  const cluster = await MovingCluster.with([[1, 2, 3]], {
-    nodeIds: [1, 2, 3],
+/** A producer whose transaction and group have different coordinators, if there are several brokers. */
+async function producerOf(
+  clientSoftwareName: string,
+  config: Record<string, string> = {},
+  nodeIds = [1, 2, 3],
+) {
+  const cluster = await MovingCluster.with([nodeIds], {
+    nodeIds,
     config: { 'transaction.state.log.num.partitions': '3', ...config },
   });
   const find = async (keyType: number) => {
@@ -28,7 +32,7 @@ async function producerOf(clientSoftwareName: string, config: Record<string, str
     return (await cluster.request(1, FindCoordinatorRequest, FindCoordinatorResponse, 4, body)).coordinators;
   };
   const { key: transactionalId, nodeId } = (await find(1))[0]!;
-  const group = (await find(0)).find((one) => one.nodeId !== nodeId)!;
+  const group = (await find(0)).find((one) => one.nodeId !== nodeId || nodeIds.length === 1)!;
   await cluster.pass(500);
   for (const id of [nodeId, group.nodeId])
     await cluster.request(id, ApiVersionsRequest, ApiVersionsResponse, 3, {
@@ -168,4 +172,11 @@ test('a connection stays open in its first second, in which any client may still
   const connection = await producer.connect();
   await producer.cluster.pass(700);
   expect(connection.isClosed).toBe(false);
+});
+
+test('the only broker closes no connection that it cannot identify', async () => {
+  const producer = await producerOf('librdkafka', {}, [1]);
+  const idle = await producer.connect();
+  expect(await producer.addOffsets()).toBe(ErrorCode.NONE);
+  expect([await producer.isClosedAfter(3 * OFFSETS_WAIT_MS), idle.isClosed]).toEqual([true, false]);
 });
