@@ -240,12 +240,13 @@ export class TestControls implements Controlled {
 
   async #untilRoom(brokers: readonly RunningBroker[]): Promise<void> {
     if (brokers.length === 0) return;
-    await this.#operations.until(async () => {
+    const hasRoom = await this.#operations.until(async () => {
       const reports = await Promise.all(
         brokers.filter(isRunning).map(({ services }) => services.diskReport()),
       );
       return reports.every((report) => report?.remedy !== 'space');
     });
+    if (!hasRoom) this.warn('The fault was removed, but the disk is still full');
   }
 
   /** Starts recording client requests. */
