@@ -457,6 +457,25 @@ test.each([
   },
 );
 
+test.each([
+  [0, 1],
+  [1, 0],
+])(
+  'with the last segment at offset 1, a fetch of offset %i below min_bytes gets %i early responses',
+  async (fetchOffset, count) => {
+    await createTopic(broker, 'rolled', { configs: { 'segment.bytes': '200' } });
+    for (let at = 0; at < 2; at++) await produceTo(broker, 'rolled', batch(['x'.repeat(100)]));
+    const client = await broker.connect();
+    const topics = [
+      { topic: 'rolled', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] },
+    ];
+    client.send(FetchRequest, 12, { maxWaitMs: 5_000, minBytes: 100_000, topics });
+    await elapse(broker.world, 1_000);
+    expect(client.frames).toHaveLength(count);
+    await elapseUntil(broker.world, () => client.frames.length === 1, 5_000);
+  },
+);
+
 test('while memory is short, each response begins with the partition that the last one left out', async () => {
   broker = await startSimulatedBroker({ 'socket.unsent.response.bytes': '1400000' });
   const partitions = [0, 1, 2].map((partition) => ({
