@@ -16,6 +16,7 @@ import {
   type Message,
   shareStateRecords,
   transactionRecords,
+  zeroUuid,
 } from '../../../protocol';
 import { testOracle, type VectorSet } from '../../oracle/vectors';
 import { checkBody } from '../support/check-body';
@@ -129,6 +130,22 @@ test('offsets are written in version 4, with an expiry time in version 1; classi
   const group = { protocolType: 'consumer', generation: 1, protocol: null, leader: null, members: [] };
   expect(encodeGroupRecord('GroupMetadata', { group: 'g' }, group).value!.readInt16BE(0)).toBe(3);
   expect(encodeGroupRecord('GroupMetadata', { group: 'g' }, null).value).toBeNull();
+});
+
+test('an offset with an expiry time is read with and without a topic id after it', () => {
+  const topicId = '00000000-0000-4000-8000-00000000000a';
+  const position = { offset: 7, metadata: 'm', commitTimestamp: 9, expireTimestamp: 11, topicId };
+  const { key, value } = encodeGroupRecord(
+    'OffsetCommit',
+    { group: 'g', topic: 't', partition: 5 },
+    position,
+    1,
+  );
+  expect(decodeGroupRecord(key, value)!.value).toMatchObject(position);
+  expect(decodeGroupRecord(key, value!.subarray(0, -16))!.value).toMatchObject({
+    ...position,
+    topicId: zeroUuid,
+  });
 });
 
 test('a type of a newer broker is skipped, a version of one is refused', () => {

@@ -255,3 +255,9 @@ test.each([0, 5, 50, 500].flatMap((syncMs) => [1, 20].map((intervalMs) => [syncM
     expect([9, 10, 11]).toContain(writeFor(32_000) - before);
   },
 );
+
+test('a file without commits keeps its generation', () => {
+  one.commits = [['topic', 0, 1, 1]];
+  one.restart(2);
+  expect([one.commits, one.rollbacks, one.stored.generation]).toEqual([[], 0, 2]);
+});

@@ -41,6 +41,16 @@ test('every kind of stored credential occurs among the decoys', () => {
   );
 });
 
+test('credentials without a key still get decoys, which differ by name and do not change', () => {
+  const key = Buffer.alloc(64);
+  const credential = { salt: Buffer.alloc(24, 200), iterations: 8192, storedKey: key, serverKey: key };
+  const users = new Map([['alice', { credentials: new Map([[mechanism, credential] as const]) }]]);
+  const decoys = new ScramDecoys({ bytes: randomBytes }, () => users);
+  const [first, other, again] = ['a', 'b', 'a'].map((name) => decoys.credentialOf(mechanism, name, false));
+  expect([first!.iterations, first!.salt.length, again]).toEqual([8192, 24, first]);
+  expect(other).not.toEqual(first);
+});
+
 describe('a broker', () => {
   const settings = {
     listeners: 'SASL_PLAINTEXT://:9092',

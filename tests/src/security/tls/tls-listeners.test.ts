@@ -1,7 +1,7 @@
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defaultBrokerConfig } from '../../../../src/config/broker-config';
+import { defaultBrokerConfig, withDynamicSettings } from '../../../../src/config/broker-config';
 import type { Listener, TlsSettings } from '../../../../src/host/host';
 import { TlsListeners } from '../../../../src/security/tls/tls-listeners';
 import { certificatePath, certificateText } from '../../../support/certificates';
@@ -45,4 +45,17 @@ test('a listener gets the certificates that its files have, and keeps its own wh
 `);
   tls.close();
   expect(watched.size).toBe(0);
+});
+
+test('a setting without effect is rejected, unless it is already stored', () => {
+  const plain = defaultBrokerConfig();
+  const broker = new Map([['listener.name.typo.ssl.keystore.type', 'PEM']]);
+  const altered = withDynamicSettings(plain, { broker, cluster: new Map() });
+  const files = { read: (name: string) => readFileSync(name), watch: () => () => {} };
+  const problems: (string | null)[] = [];
+  for (const config of [plain, altered])
+    new TlsListeners({ config, files, logger: lineLogger([]) }).check(altered, [], (one) =>
+      problems.push(one),
+    );
+  expect(problems).toEqual([expect.stringContaining('would have no effect'), null]);
 });

@@ -26,3 +26,23 @@ test('a search whose result the log refuses is repeated with the next heartbeat'
   beat();
   expect(group()!.matches.get('t.*')!.topics).toEqual(['t1']);
 });
+
+test('a stored expression that is now too large keeps its topics', () => {
+  const world = new ConsumerWorld();
+  world.topic('t1', 1);
+  world.heartbeat({ memberId: 'a', memberEpoch: 0, subscribedTopicRegex: 't.*' }, () => {});
+  world.settle();
+  const group = world.coordinator.runtimeOf('g')!.machine.groups.get('g') as ConsumerGroup;
+  // No request can store it any more.
+  const large = `t.*|${'x'.repeat(30_000)}`;
+  const stored = group.matches.get('t.*')!;
+  Object.assign(group.members.get('a')!, { subscribedTopicRegex: large });
+  group.matches.clear();
+  group.matches.set(large, stored);
+  world.partitions.pass(11_000);
+  world.topic('t2', 1);
+  world.heartbeat({ memberId: 'a', memberEpoch: group.members.get('a')!.memberEpoch }, () => {});
+  world.settle();
+  const { timestampMs, topics } = group.matches.get(large)!;
+  expect([topics, timestampMs > stored.timestampMs]).toEqual([['t1'], true]);
+});
