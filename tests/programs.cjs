@@ -216,7 +216,11 @@ const COMMANDS = {
       build: true,
       about: 'a rolling restart under load, gated by the probe alone',
     },
-    upgrade: { file: 'tests/chaos/upgrade.ts', build: true, about: 'rolling upgrades from earlier releases' },
+    upgrade: {
+      file: 'tests/chaos/upgrade.ts',
+      build: true,
+      about: 'a rolling upgrade from the last release, and a full stop of earlier ones',
+    },
     fsync: {
       file: 'tests/sync-proof/run.ts',
       build: true,

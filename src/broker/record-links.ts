@@ -83,7 +83,7 @@ export class RecordTargets {
       (one) => `${one.name} (${one.securityProtocol})`,
     );
     if (target === 'any-link')
-      return `Records to node ${nodeId} travel over ${weak} instead of ${strong}: that node runs an older version or has an unprotected inter-broker listener. This ends when it is upgraded or reconfigured.`;
+      return `Records to node ${nodeId} travel over ${weak} instead of ${strong}: that node has an unprotected inter-broker listener. This ends when it is reconfigured.`;
     const isUnreachable = target !== 'none' && target.length === 0;
     return isUnreachable
       ? `No records are replicated to node ${nodeId}: it advertises no listener ${strong}.`

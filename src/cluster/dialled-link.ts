@@ -308,9 +308,8 @@ export class DialledLink implements StreamHandler {
       const time = Buffer.allocUnsafe(8);
       time.writeBigInt64BE(BigInt(Math.round(nowMs * 1_000)));
       writeBody(this.#writer, FrameKind.response, id, MARK_TOPIC, time);
-    } else {
-      const readAtMs = kind === FrameKind.response ? Number(body.readBigInt64BE()) / 1_000 : nowMs;
-      this.#window!.onMarkRead(id, readAtMs, nowMs);
+    } else if (kind === FrameKind.response) {
+      this.#window!.onMarkRead(id, Number(body.readBigInt64BE()) / 1_000, nowMs);
     }
   }
 

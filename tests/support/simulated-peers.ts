@@ -270,7 +270,7 @@ export class SimulatedPeers implements Peers {
     this.#topics.set(topic, take);
   }
 
-  /** From now on this process lacks the handler, as an earlier release does. */
+  /** From now on this process lacks the handler, as a starting node does. */
   removeHandler(topic: string): void {
     assert(this.#topics.delete(topic));
   }

@@ -74,7 +74,7 @@ authorizer.class.name: {{ ternary "org.apache.kafka.metadata.authorizer.Standard
 {{- if and .Values.sasl.existingSecret (hasPrefix "SASL" .Values.derived.protocols.client) (not $hasOwnUsers) }}
 http.security.listener: CLIENT
 {{- end }}
-{{- /* These also work with an older image, and if the console needs the passwords of the external listener. */}}
+{{- /* These also work if the console needs the passwords of the external listener. */}}
 {{- range $api, $_ := pick .Values.ports "registry" "rest" }}
 {{ $api }}.security.listener: CLIENT
 {{- end }}

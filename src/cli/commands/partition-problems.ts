@@ -5,7 +5,7 @@ import type { Cluster, ClusterView } from '../../client/cluster';
 import { BrokerConnectionError } from '../../client/errors';
 import { diagnose, type PartitionProblem } from '../../metadata/availability';
 
-/** Sorted. If the broker is older, or denies Describe on the cluster, only the problems that `view` shows. */
+/** Sorted. If the broker is not Pyralog, or denies Describe on the cluster, only the problems that `view` shows. */
 export async function problemsOf(cluster: Cluster, view: ClusterView): Promise<readonly PartitionProblem[]> {
   return [...((await reportedProblems(cluster)) ?? visibleProblems(view))].sort(comparePartitions);
 }

@@ -9,7 +9,7 @@ import { KafkaDirectoryError } from '../errors';
 import { META_PROPERTIES, PARTITION_METADATA, START_OFFSETS } from '../log-directory';
 
 export const GROUP_OFFSETS = 'group-offsets.csv';
-/** Marks the directory of a running or interrupted export, and lists its folders. Before 0.6.0 it was empty. */
+/** Marks the directory of a running or interrupted export, and lists its folders. */
 const UNFINISHED = 'export.unfinished';
 
 const isPartitionFile = (name: string): boolean => name === PARTITION_METADATA || /^\d{20}\.log$/.test(name);

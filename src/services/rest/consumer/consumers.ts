@@ -258,7 +258,7 @@ export class Consumers {
     if (request.operation !== 'delete' && !isOperation(request.operation))
       throw new RestError(
         RestErrorCode.UNAVAILABLE,
-        'The broker that has the instance runs an older version',
+        'The broker that has the instance does not support this operation',
       );
     forwarded.add(id);
     const memory = this.#context.memory.open(this.#entries.get(key)!.principal);
