@@ -16,7 +16,7 @@ test.each([
 
 test('--help prints the programs of a family, and the options of a named one', () => {
   expect(run('sim', '--help').stdout).toMatch(/^ {2}storage +the log store/m);
-  expect(run('sim', 'storage', '--help').stdout).toMatch(/^Options: .*--damage$/m);
+  expect(run('sim', 'storage', '--help').stdout).toMatch(/^Options: .*--damage --few-descriptors$/m);
 });
 
 test.each(['differential', 'mutants'])('%s --help prints its usage without a run', (command) => {
