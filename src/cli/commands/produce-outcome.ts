@@ -64,8 +64,12 @@ export function outcomeText(progress: Progress): string {
   describe('Written', written, ` (${counted(outcome.writtenCount, 'record')})`);
   const ofUnknown = describe('Unknown', unknown);
   const ofRest = describe('Not written', rest);
-  if (ofRest !== null) lines.push(`To send what was not written, pass the same input again with ${ofRest}`);
-  if (ofUnknown !== null) lines.push(`To send what is unknown, at the risk of duplicates, add ${ofUnknown}`);
+  // Several such options add up, so the earlier one would send its lines twice.
+  const instead = progress.only === undefined ? '' : ' instead of the earlier --only';
+  if (ofRest !== null)
+    lines.push(`To send what was not written, pass the same input again with ${ofRest}${instead}`);
+  if (ofUnknown !== null)
+    lines.push(`To send what is unknown, at the risk of duplicates, add ${ofUnknown}${instead}`);
   return lines.map((line) => `${line}\n`).join('');
 }
 

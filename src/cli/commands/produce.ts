@@ -210,6 +210,8 @@ async function produce(session: Session, argv: ProduceArguments, encoders: Encod
     session.failed(line === null ? error : new ArgumentError(`Line ${line}: ${(error as Error).message}`));
     const { noun } = input;
     tell(outcomeText({ outcome, only, lastPosition, isComplete, noun, isAcknowledged: argv.acks !== '0' }));
+  } else if (only !== undefined && lastPosition === 0) {
+    tell(`Warning: nothing was written, because the input has no ${input.noun} that --only names\n`);
   } else if (process.stderr.isTTY === true && !argv.json) {
     for (const [partition, count] of [...summary].sort(([left], [right]) => left - right))
       tell(`${argv.topic}-${partition}: ${count} written\n`);

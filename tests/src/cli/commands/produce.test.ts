@@ -99,11 +99,19 @@ test.each([
   ['{"value":1}\n{"kee":1}\n', ' --acks 0', 'Unknown: line 1', 'lines 2-'],
 ])('a pipe is written up to an invalid line (%#)', async (text, options, first, rest) => {
   await createTopic();
+  const instead = options.includes('--only') ? ' instead of the earlier --only' : '';
   expect((await fromPipe(`--json${options}`, text)).split('\n').slice(1, 4)).toEqual([
     first,
     `Not written: ${rest}`,
-    `To send what was not written, pass the same input again with --only ${rest.split(' ')[1]}`,
+    `To send what was not written, pass the same input again with --only ${rest.split(' ')[1]}${instead}`,
   ]);
+});
+
+test('a selection beyond the input is reported', async () => {
+  await createTopic();
+  expect(await fromPipe('--only 3-', '1\n2\n')).toBe(
+    'Warning: nothing was written, because the input has no line that --only names\n',
+  );
 });
 
 test('a failure ends the command while its input is open, and a lost response makes a line unknown', async () => {
