@@ -74,7 +74,9 @@ command -v docker-compose >/dev/null || [[ -x $home/compose/bin/docker-compose ]
 socket=$home/podman.sock
 answers() { curl -sf --unix-socket "$socket" http://podman/_ping >/dev/null; }
 answers || {
-  # With job control the service has a process group of its own, and outlives the caller.
+  # With job control the service has a process group of its own, and outlives the caller. It starts no container once
+  # its working directory has been deleted.
+  cd /
   set -m
   nohup podman system service --time=1800 "unix://$socket" </dev/null >"$home/service.log" 2>&1 3>&- 4>&- &
   set +m
