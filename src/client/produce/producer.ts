@@ -60,8 +60,8 @@ export class Producer {
   #producerEpoch = -1;
   /** The broker has assigned the id for this producer alone, so another one can replace it. */
   #hasOwnId = false;
-  /** A failed batch may be written, so the broker would take other records with its sequences for a retry. */
-  #hasDoubtfulSequences = false;
+  /** The list of a failed `write` that may be stored. The broker would take other records with its sequences for a retry. */
+  #doubtful: readonly ProducedRecord[] | null = null;
   readonly #writers = new Map<number, PartitionWriter>();
   #turn = 0;
   #limits: Promise<TopicLimits> | null = null;
@@ -124,18 +124,21 @@ export class Producer {
 
   /**
    * Resolves when all records are written as `acks` demands. Keeps their order within a partition. After a failure, some
-   * of them may be written; `Upload` tells which. @throws RecordTooLargeError, ResponseError, BrokerConnectionError
+   * of them may be written; `Upload` tells which. If the same list for one partition is passed again, it is not stored twice.
+   *
+   * @throws RecordTooLargeError, ResponseError, BrokerConnectionError
    */
   async write(records: readonly ProducedRecord[]): Promise<readonly Written[]> {
-    if (this.#hasDoubtfulSequences) await this.#becomeIdempotent();
+    if (this.#doubtful !== null && this.#doubtful !== records) await this.#becomeIdempotent();
     const sent = await Promise.all(
       [...(await this.place(records))].map(async ([partition, list]) =>
         (await this.send(partition, list)).map((outcome) => ({ partition, list, outcome })),
       ),
     );
     const results = sent.flat();
-    this.#hasDoubtfulSequences ||=
-      this.#hasOwnId && results.some(({ outcome }) => outcome.kind === 'unknown');
+    if (this.#hasOwnId && results.some(({ outcome }) => outcome.kind === 'unknown')) this.#doubtful = records;
+    else if (this.#doubtful === records && results.every(({ outcome }) => outcome.kind === 'written'))
+      this.#doubtful = null;
     return results.map(({ list, outcome, partition }) => {
       if (outcome.kind === 'written')
         return { partition, baseOffset: outcome.baseOffset, count: outcome.count };
@@ -206,7 +209,7 @@ export class Producer {
     this.#producerId = response.producerId;
     this.#producerEpoch = response.producerEpoch;
     this.#hasOwnId = true;
-    this.#hasDoubtfulSequences = false;
+    this.#doubtful = null;
     this.#writers.clear();
   }
 }

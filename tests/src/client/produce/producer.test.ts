@@ -36,3 +36,16 @@ test('a write after one with an unknown outcome is not taken for its retry', asy
   expect(await broker.test.waitForRecords(topic, { count: 0 })).toHaveLength(2);
   expect([...(await write()), ...(await write())].map(({ baseOffset }) => baseOffset)).toEqual([2, 3]);
 });
+
+test('a list that is written again after an unknown outcome is stored once', async () => {
+  const topic = 'repeated';
+  const options = { topic, acks: -1, compression: CompressionCode.none, partition: null } as const;
+  const producer = new Producer(cluster, { ...options, allowAutoTopicCreation: true });
+  await producer.start();
+  const records = [{ timestamp: Date.now(), key: null, value: Buffer.from('ping') }];
+  broker.test.fault({ api: 'Produce', topic, times: 1, loseAnswer: true });
+  broker.test.fault({ api: 'Produce', topic, times: 1, error: 'TOPIC_AUTHORIZATION_FAILED' });
+  await expect(producer.write(records)).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
+  const written = [...(await producer.write(records)), ...(await producer.write([...records]))];
+  expect(written.map(({ baseOffset }) => baseOffset)).toEqual([0, 1]);
+});
