@@ -24,6 +24,8 @@ export class InsideCheck {
   readonly #leaders = new Map<string, number>();
   /** By replica object, which lives as long as its process at most. */
   readonly #seen = new WeakMap<Partition, Seen>();
+  /** The last entry that a replica counted while it could cache writes; null while it still can. */
+  readonly #cachedUpTo = new WeakMap<Partition, number | null>();
   readonly #watchedBrokers = new WeakSet<RunningBroker>();
   /** Found within an event of a broker, which must not be interrupted. */
   #violation: string | null = null;
@@ -42,7 +44,7 @@ export class InsideCheck {
     const { log, membership } = partition as PartitionReplica;
     if ((membership.member?.isPaused !== false || log.isDropped) && partition.checkReplica(-1) !== 0) return;
     checkTransactions(nodeId, partition as PartitionReplica);
-    checkStored(nodeId, partition as PartitionReplica);
+    this.#checkStored(nodeId, partition as PartitionReplica);
     if (partition.isLeader) checkTail(nodeId, partition as PartitionReplica);
     const { endOffset, highWatermark, leaderEpoch, startOffset } = partition;
     const seen = this.#seen.get(partition);
@@ -63,6 +65,20 @@ export class InsideCheck {
       seen.leaderEpoch = leaderEpoch;
     }
     if (partition.isLeader) this.#leads(clusterId, nodeId, partition);
+  }
+
+  /** Clients notice that a replicated partition acknowledges from memory only if a majority of its replicas crash at once. */
+  #checkStored(nodeId: number, replica: PartitionReplica): void {
+    const { config, log, name, replicas } = replica;
+    // What was cached before a move began still counts until its fsync, but nothing is added to it.
+    if (replicas.length === 1 && config.writeCaching !== null) this.#cachedUpTo.set(replica, null);
+    else if (this.#cachedUpTo.get(replica) === null) this.#cachedUpTo.set(replica, log.storedIndex);
+    else
+      check(
+        log.storedIndex <= Math.max(log.durableIndex, this.#cachedUpTo.get(replica) ?? 0),
+        () =>
+          `durable: entry ${log.storedIndex} of ${name} counts as stored on node ${nodeId} before its fsync`,
+      );
   }
 
   /** An early acknowledgement loses a record only if a majority loses power within the time of an fsync. */
@@ -129,15 +145,6 @@ function checkTransactions(nodeId: number, { name, producers }: PartitionReplica
     );
     markerOffset = lastOffset;
   }
-}
-
-/** Clients notice that a replicated partition acknowledges from memory only if a majority of its replicas crash at once. */
-function checkStored(nodeId: number, { config, log, name, replicas }: PartitionReplica): void {
-  if (replicas.length === 1 && config.writeCaching !== null) return;
-  check(
-    log.storedIndex <= log.durableIndex,
-    () => `durable: entry ${log.storedIndex} of ${name} counts as stored on node ${nodeId} before its fsync`,
-  );
 }
 
 /** A leader may send the entries in its memory at any time, so their buffers must not have been released. */
