@@ -1,11 +1,11 @@
-/** Lets a broker that lags behind the controller authorize a change of a topic that it has not heard of yet. */
+/** Lets a broker that lags behind the controller authorize a change of a topic that was created a moment ago. */
 
 import { ErrorCode } from '../../../protocol';
 import { CLUSTER_NAME, Resource } from '../../security/authorizer/actions';
 import { everyRight } from '../../security/authorizer/permissions';
 import { delayed } from '../delayed';
 import type { Handled } from '../handler';
-import { arrivingNow, findTopic, type TopicReference } from '../topics';
+import { arrivingNow, type TopicReference } from '../topics';
 import { handledLater } from '../with-promise';
 import type { Guard } from './guard';
 
@@ -13,9 +13,9 @@ import type { Guard } from './guard';
 const CATCH_UP_TIMEOUT_MS = 30_000;
 
 /**
- * The controller changes only the topic that was authorized (`checkedIdOf`), so an unknown one would be reported as missing.
- * Such a request arrives again once the broker has the controller's metadata, and its guards then use the ACLs of that time.
- * A client that would be denied does not wait, because the delay would tell it that the topic is missing.
+ * The controller changes only the topic that was authorized (`checkedIdOf`). It would report a newer one as missing, whether this
+ * broker has none of that name or an earlier one. So the request arrives again once the broker has the controller's metadata,
+ * and its guards then use the ACLs of that time. A client that would be denied does not wait.
  */
 export const withCurrentTopics =
   <Request>(operation: number, topicsOf: (request: Request) => readonly TopicReference[]): Guard<Request> =>
@@ -24,7 +24,6 @@ export const withCurrentTopics =
     handle(request, context) {
       const { broker, permissions } = context;
       const mayBeNew = (topic: TopicReference): boolean =>
-        findTopic(context, topic) === undefined &&
         typeof topic.name === 'string' &&
         (permissions.sees(operation, Resource.topic, topic.name) ||
           permissions.sees(operation, Resource.cluster, CLUSTER_NAME));

@@ -277,7 +277,8 @@ describe('a topic that is new to the broker', () => {
     test.each([
       ['changes it for a client that has the permission', 'none', false, 'NONE'],
       ['uses the ACLs that came with it', 'none', true, 'TOPIC_AUTHORIZATION_FAILED'],
-      ['does not take it for its predecessor', 'deleted', true, 'UNKNOWN_TOPIC_OR_PARTITION'],
+      ['changes it although the broker has its predecessor', 'deleted', false, 'NONE'],
+      ['does not take it for its predecessor', 'deleted', true, 'TOPIC_AUTHORIZATION_FAILED'],
     ])('%s', async (_name, predecessor, isDenied, error) => {
       const cluster = await LaggingCluster.with(authorizer, {}, [3]);
       if (predecessor === 'deleted') await cluster.create('u', [2]);
@@ -292,6 +293,33 @@ describe('a topic that is new to the broker', () => {
       const result = await change(cluster.at(1));
       await cluster.pass(1_000);
       expect([errorName(result!.errorCode), topic() === before]).toEqual([error, isDenied]);
+    });
+
+    test('does not change one that replaces its predecessor after the broker has caught up', async () => {
+      const cluster = await LaggingCluster.with(authorizer, {}, [3]);
+      await cluster.create('u', [2]);
+      await cluster.pass(500);
+      const client = await cluster.at(1).connect();
+      const { network } = cluster.world;
+      const request = (async (type, responseType, version, body) => {
+        // The controller gets the request to catch up after 80 ms, and the change after 160 ms.
+        network.shape('10.0.0.1', '10.0.0.9', { delayMs: 80, bytesPerSecond: 1e9 });
+        client.send(type, version, body);
+        await cluster.pass(95);
+        // Their responses would wait for broker 1.
+        (await cluster.at(2).connect()).send(DeleteTopicsRequest, 5, { topicNames: ['u'], timeoutMs });
+        await cluster.pass(20);
+        const topics = [{ name: 'u', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }];
+        (await cluster.at(2).connect()).send(CreateTopicsRequest, 7, { topics, timeoutMs });
+        await cluster.pass(20);
+        await elapseUntil(cluster.world, () => client.frames.length > 0);
+        return decodeReply(responseType, version, client.frames[0]!);
+      }) as SimulatedBroker['request'];
+      const result = await change({ ...cluster.at(1), request });
+      expect([errorName(result!.errorCode), idOf(cluster, 'u')]).toEqual([
+        'UNKNOWN_TOPIC_OR_PARTITION',
+        expect.any(String),
+      ]);
     });
   });
 
