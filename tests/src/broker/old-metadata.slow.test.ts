@@ -366,8 +366,11 @@ describe('a topic that is new to the broker', () => {
       return errorName(responses[0]!.partitionResponses[0]!.errorCode);
     };
     expect(await send(0)).toBe('UNKNOWN_TOPIC_ID');
-    await cluster.heal();
-    expect(await send(1)).not.toBe('NONE');
+    cluster.world.network.heal();
+    await cluster.pass(2_000);
+    await produceTo(cluster.at(1), 'u', batch(['other']));
+    // A new leader rejects such a batch once in any case, and an empty partition always does.
+    expect([await send(1), await send(1)]).not.toContain('NONE');
     expect([await send(0), await send(1)]).toEqual(['NONE', 'NONE']);
   });
 
