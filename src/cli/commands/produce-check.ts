@@ -11,6 +11,8 @@ import { listsOfInput } from './produce-input';
 import { unescaped } from './record-format';
 
 const CHUNK_SIZE_BYTES = 256 * 1024;
+/** Each piece becomes a string, and V8 gives one of 128 KiB or more its own pages, which cost a tenth of the time. */
+const PIECE_SIZE_BYTES = 120 * 1024;
 /** The survey looks for a delimiter only after this many bytes. */
 const SURVEY_STEP_BYTES = 4_096;
 const readAt = promisify(read);
@@ -97,7 +99,7 @@ function survey(fd: number, delimiter: Buffer): Survey {
 
 async function* readRange(fd: number, start: number, end: number): AsyncGenerator<Buffer> {
   for (let at = start; at < end; ) {
-    const buffer = Buffer.allocUnsafe(Math.min(CHUNK_SIZE_BYTES, end - at));
+    const buffer = Buffer.allocUnsafe(Math.min(PIECE_SIZE_BYTES, end - at));
     const { bytesRead } = await readAt(fd, buffer, 0, buffer.length, at);
     if (bytesRead === 0) throw new ArgumentError('The input file became shorter while it was read');
     at += bytesRead;
