@@ -70,7 +70,10 @@ export interface AwaitedOffsetsOptions {
   readonly clock: MonotonicClock;
   readonly connections: () => readonly Client[];
   readonly isOnlyBroker: () => boolean;
-  readonly transactions: () => readonly UnfinishedTransaction[];
+  readonly transactions: {
+    coordinates(transactionalId: string): boolean;
+    unfinished(): readonly UnfinishedTransaction[];
+  };
 }
 
 export class AwaitedOffsets {
@@ -124,15 +127,16 @@ export class AwaitedOffsets {
     const before = new Map(this.#sweepsLeft);
     this.#sweepsLeft.clear();
     this.#nextSweep = null;
-    const waiting = transactions().filter((one) => before.has(one.transactionalId) && takesOffsets(one));
+    const open = new Set(
+      transactions.unfinished().flatMap((one) => (takesOffsets(one) ? one.transactionalId : [])),
+    );
+    // A waiting client sends no request, so it stays connected to a broker that is no longer its coordinator.
+    const waiting = [...before].filter(([id]) => open.has(id) || !transactions.coordinates(id));
     // If the only broker closes the connection of an idle client, that client reports that all brokers are down.
     if (waiting.length === 0 || isOnlyBroker()) return;
     // The connection may be that of a producer with acks=0, whose first record crosses the close and must still be stored.
     for (const connection of connections())
       if (mayBeWaiting(connection, clock.nowMs())) connection.client!.endWriting();
-    for (const { transactionalId } of waiting) {
-      const count = before.get(transactionalId)! - 1;
-      if (count > 0) this.#sweepFor(transactionalId, count);
-    }
+    for (const [transactionalId, count] of waiting) if (count > 1) this.#sweepFor(transactionalId, count - 1);
   }
 }

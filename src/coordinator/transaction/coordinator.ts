@@ -608,6 +608,10 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     return this.#options.host.brokerTime.elapsedMs();
   }
 
+  coordinates(transactionalId: string): boolean {
+    return this.#shards.shardOf(transactionalId)?.runtime.isReady === true;
+  }
+
   unfinished(): readonly UnfinishedTransaction[] {
     return this.#runtimes().flatMap(({ isReady, machine }) =>
       isReady ? [...machine.transactions.inProgress()] : [],

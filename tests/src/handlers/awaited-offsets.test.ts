@@ -3,6 +3,8 @@ import {
   AddOffsetsToTxnResponse,
   ApiVersionsRequest,
   ApiVersionsResponse,
+  ElectLeadersRequest,
+  ElectLeadersResponse,
   ErrorCode,
   FindCoordinatorRequest,
   FindCoordinatorResponse,
@@ -50,6 +52,7 @@ async function producerOf(
   const connection = cluster.node(nodeId).client!;
   return {
     cluster,
+    nodeId,
     /** Ends the transaction's coordinator, and returns the next one. */
     async move(how: 'stop' | 'crash') {
       await cluster[how](nodeId);
@@ -142,6 +145,22 @@ test.each(['stop', 'crash'] as const)(
     expect(closed).toEqual([true, false, false, false]);
   },
 );
+
+test('a coordinator that hands the transaction on still wakes the client that has connected to it', async () => {
+  const producer = await producerOf('librdkafka');
+  const { cluster, nodeId } = producer;
+  expect(await producer.addOffsets()).toBe(ErrorCode.NONE);
+  const nextId = await producer.move('stop');
+  const launched = cluster.launch(nodeId);
+  await cluster.pass(1_000);
+  await launched;
+  const request = { electionType: 0, topicPartitions: null, timeoutMs: 5_000 };
+  await cluster.request(nextId, ElectLeadersRequest, ElectLeadersResponse, 2, request);
+  expect(cluster.broker(nextId).services.transactions.unfinished()).toEqual([]);
+  const waiting = await producer.connect(nextId);
+  await cluster.pass(2 * OFFSETS_WAIT_MS);
+  expect(waiting.isClosed).toBe(true);
+});
 
 test('the next coordinator closes nothing if the offsets reach their group', async () => {
   const producer = await producerOf('librdkafka');
