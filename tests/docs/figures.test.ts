@@ -63,13 +63,8 @@ test('README.md has the range of the ratios to Kafka on rented volumes', () => {
   expect(readFileSync('README.md', 'utf8')).toContain(`${Math.min(...ratios)} to ${Math.max(...ratios)} of`);
 });
 
-/** Scenarios that were added after the last published run. */
-const UNPUBLISHED = ['new-broker', 'catch-up-cached', 'catch-up-cold'];
-
 test('the published results have the scenarios of a headline run', () => {
-  expect(Object.keys(results.measured)).toEqual(
-    HEADLINE_SCENARIOS.filter((name) => !UNPUBLISHED.includes(name)),
-  );
+  expect(Object.keys(results.measured)).toEqual(HEADLINE_SCENARIOS);
 });
 
 test('docs/reference/performance.md has the notes, the chart and the table', () => {
