@@ -34,6 +34,9 @@ export interface ProducedRecord extends SpacedRecord {
   readonly partition?: number | null;
 }
 
+/** Records by their partition. */
+type Placed<R> = ReadonlyMap<number, readonly R[]>;
+
 export interface Written {
   readonly partition: number;
   /** -1 with acks 0. */
@@ -61,7 +64,8 @@ export class Producer {
   /** The broker has assigned the id for this producer alone, so another one can replace it. */
   #hasOwnId = false;
   /** The list of a failed `write` that may be stored. The broker would take other records with its sequences for a retry. */
-  #doubtful: readonly ProducedRecord[] | null = null;
+  #doubtful: { readonly records: readonly ProducedRecord[]; readonly placed: Placed<ProducedRecord> } | null =
+    null;
   readonly #writers = new Map<number, PartitionWriter>();
   #turn = 0;
   #limits: Promise<TopicLimits> | null = null;
@@ -129,15 +133,21 @@ export class Producer {
    * @throws RecordTooLargeError, ResponseError, BrokerConnectionError
    */
   async write(records: readonly ProducedRecord[]): Promise<readonly Written[]> {
-    if (this.#doubtful !== null && this.#doubtful !== records) await this.#becomeIdempotent();
+    const repeated = this.#doubtful?.records === records ? this.#doubtful : null;
+    if (this.#doubtful !== repeated) await this.#becomeIdempotent();
+    const placed = repeated?.placed ?? (await this.place(records));
     const sent = await Promise.all(
-      [...(await this.place(records))].map(async ([partition, list]) =>
+      [...placed].map(async ([partition, list]) =>
         (await this.send(partition, list)).map((outcome) => ({ partition, list, outcome })),
       ),
     );
     const results = sent.flat();
-    if (this.#hasOwnId && results.some(({ outcome }) => outcome.kind === 'unknown')) this.#doubtful = records;
-    else if (this.#doubtful === records && results.every(({ outcome }) => outcome.kind === 'written'))
+    if (this.#hasOwnId && results.some(({ outcome }) => outcome.kind === 'unknown'))
+      this.#doubtful = { records, placed };
+    else if (
+      this.#doubtful?.records === records &&
+      results.every(({ outcome }) => outcome.kind === 'written')
+    )
       this.#doubtful = null;
     return results.map(({ list, outcome, partition }) => {
       if (outcome.kind === 'written')
@@ -150,7 +160,7 @@ export class Producer {
   }
 
   /** Groups records by partition. Those without a key go to one partition, and those of the next call to the next. */
-  async place<R extends ProducedRecord>(records: readonly R[]): Promise<ReadonlyMap<number, readonly R[]>> {
+  async place<R extends ProducedRecord>(records: readonly R[]): Promise<Placed<R>> {
     const turn = this.#turn++;
     // Nothing is sent to an offline partition, so no response would show that it has returned.
     if (this.#options.partition === null && isOffline(this.#topic!.partitions[turn % this.partitionCount]!))

@@ -1,4 +1,5 @@
 import { CompressionCode } from '../../../../protocol/batch';
+import { createTopic } from '../../../../src/client/admin/topics';
 import { Cluster, parseBootstrap } from '../../../../src/client/cluster';
 import { Producer } from '../../../../src/client/produce/producer';
 import { Broker } from '../../../../src/embedded';
@@ -39,6 +40,7 @@ test('a write after one with an unknown outcome is not taken for its retry', asy
 
 test('a list that is written again after an unknown outcome is stored once', async () => {
   const topic = 'repeated';
+  await createTopic(cluster, { name: topic, partitions: 2, replicationFactor: 1, configs: [] }, false);
   const options = { topic, acks: -1, compression: CompressionCode.none, partition: null } as const;
   const producer = new Producer(cluster, { ...options, allowAutoTopicCreation: true });
   await producer.start();
@@ -46,6 +48,11 @@ test('a list that is written again after an unknown outcome is stored once', asy
   broker.test.fault({ api: 'Produce', topic, times: 1, loseAnswer: true });
   broker.test.fault({ api: 'Produce', topic, times: 1, error: 'TOPIC_AUTHORIZATION_FAILED' });
   await expect(producer.write(records)).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
-  const written = [...(await producer.write(records)), ...(await producer.write([...records]))];
-  expect(written.map(({ baseOffset }) => baseOffset)).toEqual([0, 1]);
+  const written = [];
+  for (const list of [records, [...records], [...records]]) written.push(...(await producer.write(list)));
+  expect(written.map(({ baseOffset, partition }) => `${partition}:${baseOffset}`)).toEqual([
+    '0:0',
+    '1:0',
+    '0:1',
+  ]);
 });
