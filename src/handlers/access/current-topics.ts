@@ -32,12 +32,16 @@ export const withCurrentTopics =
         return handler.handle(request, context);
       const { timeoutMs = 0 } = request as { readonly timeoutMs?: number };
       const arriveAgain = (isCurrent: boolean): Handled<unknown> =>
-        isCurrent
+        isCurrent || broker.fitness.isOutdated
           ? handler.handle(request, arrivingNow(context))
           : { response: handler.errorResponse(request, ErrorCode.REQUEST_TIMED_OUT, context) };
       return handledLater(
         delayed((respond) =>
-          broker.metadata.catchUp(timeoutMs > 0 ? timeoutMs : CATCH_UP_TIMEOUT_MS, respond(arriveAgain)),
+          broker.metadata.catchUp(
+            timeoutMs > 0 ? timeoutMs : CATCH_UP_TIMEOUT_MS,
+            respond(arriveAgain),
+            true,
+          ),
         ),
       );
     },

@@ -50,6 +50,8 @@ export interface Change<Request, Response> {
   late(request: Request, response: Response): Response;
   /** May the request be sent again after its response was lost? */
   isRepeatable(request: Request): boolean;
+  /** Clients repeat it at another broker after a retriable error, so an outdated broker does not keep trying. */
+  readonly isRedirected?: boolean;
   /** For a change that frees no space: how much of the reserve it may use when the controller's disk is full. */
   fullDiskUse?(request: Request): FullDiskUse;
 }
@@ -85,6 +87,7 @@ const simpleChange = <Request>(
 
 export const topicCreation: Change<RequestOf<'createTopics'>, CreateTopicsResponse> = {
   name: 'create-topics',
+  isRedirected: true,
   // Each partition uses some disk blocks at the next checkpoint. Groups cannot work without their topic.
   fullDiskUse: ({ topics }) => (topics.every(({ name }) => isInternalTopicName(name)) ? 'half' : 'none'),
   run: createTopics,
@@ -107,6 +110,7 @@ export const topicCreation: Change<RequestOf<'createTopics'>, CreateTopicsRespon
 
 export const topicDeletion: Change<RequestOf<'deleteTopics'>, readonly DeletedTopic[]> = {
   name: 'delete-topics',
+  isRedirected: true,
   run: deleteTopics,
   created: nothing,
   refuse: ({ topics }, why) => topics.map(({ name, topicId }) => ({ name, topicId, ...why })),
@@ -125,6 +129,7 @@ export const configChange: Change<AlterConfigs, readonly Result[]> = {
 
 export const partitionCreation: Change<RequestOf<'createPartitions'>, CreatePartitionsResponse> = {
   name: 'create-partitions',
+  isRedirected: true,
   fullDiskUse: () => 'none',
   run: createPartitions,
   created: (_request, { created }) => created,
@@ -229,17 +234,20 @@ interface ProducerIdRequest {
 }
 
 /** The ids of a lost response are never used, which does no harm. */
-export const producerIdAllocation = decided<ProducerIdRequest, ProducerIdBlock>(
-  'allocate-producer-ids',
-  (state, { brokerId, producerIdMin = 0 }, { controllerEpoch, idFloors }) =>
-    allocateProducerIdBlock(
-      state,
-      brokerId,
-      state.image.brokers.get(brokerId)?.epoch ?? -1,
-      Math.max(producerIdMin, idFloors?.producerId ?? 0),
-      controllerEpoch?.(),
-    ),
-);
+export const producerIdAllocation = {
+  ...decided<ProducerIdRequest, ProducerIdBlock>(
+    'allocate-producer-ids',
+    (state, { brokerId, producerIdMin = 0 }, { controllerEpoch, idFloors }) =>
+      allocateProducerIdBlock(
+        state,
+        brokerId,
+        state.image.brokers.get(brokerId)?.epoch ?? -1,
+        Math.max(producerIdMin, idFloors?.producerId ?? 0),
+        controllerEpoch?.(),
+      ),
+  ),
+  isRedirected: true,
+};
 
 export const brokerRegistration = decided<BrokerRegistration, { readonly epoch: number }>(
   'register-broker',

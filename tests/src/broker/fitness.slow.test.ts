@@ -1,6 +1,8 @@
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
+  DeleteTopicsRequest,
+  DeleteTopicsResponse,
   DescribeClusterRequest,
   DescribeClusterResponse,
   errorName,
@@ -323,6 +325,19 @@ test('an isolated broker does not keep a client waiting for a producer id', asyn
   const cluster = await start([1, 2, 3]);
   cluster.cut(3, [1, 2]);
   expect(await producerIdAt(cluster, 3)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+});
+
+test('a broker that is cut off fails a DeleteTopics that waits for the current ACLs', async () => {
+  const cluster = await start([1, 2, 3], {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  });
+  cluster.cut(3, [1, 2]);
+  const { responses } = await cluster.request(3, DeleteTopicsRequest, DeleteTopicsResponse, 5, {
+    topicNames: ['t'],
+    timeoutMs: 30_000,
+  });
+  expect(errorName(responses[0]!.errorCode)).toBe('NOT_CONTROLLER');
 });
 
 test('a broker that is cut off fails a pending CreateTopics, and disconnects clients that wait for its start', async () => {
