@@ -4,6 +4,9 @@ import type { JournalLoad } from './gate-journal';
 /** Cloud volumes count up to this size as one operation. */
 export const PIECE_SIZE_BYTES = 256 << 10;
 
+/** The operations that a lane usually has in flight. This leaves a thread for the journal, even in an embedded broker with Node's default of four. */
+export const WIDTH = 3;
+
 /** `DiskClock` may show this much for an operation that was complete by the next turn of the event loop. */
 export const PROMPT_MS = 2.5;
 /** The disk is slow if pieces take this much longer than that on average. Syncs take a few milliseconds on a busy local disk too. */
@@ -89,11 +92,16 @@ export class Pace {
 
   /** Returns how long to rest if clients need the disk. */
   completed(completion: Completion, nowMs: number): number {
-    const { count, diskMs, sizeBytes } = completion;
+    const { count, diskMs, inFlightCount, sizeBytes } = completion;
     this.#followTurns(completion, nowMs);
     if (sizeBytes === null) return 0;
     const pieceCount = Math.max(count, sizeBytes / PIECE_SIZE_BYTES);
-    const sampleMs = Math.min(Math.max(0, diskMs - PROMPT_MS) / pieceCount, SAMPLE_FACTOR_MAX * this.#slowMs);
+    // Extra operations wait for each other on any disk.
+    const usualMs = diskMs / Math.max(1, inFlightCount / WIDTH);
+    const sampleMs = Math.min(
+      Math.max(0, usualMs - PROMPT_MS) / pieceCount,
+      SAMPLE_FACTOR_MAX * this.#slowMs,
+    );
     this.#meanMs += (sampleMs - this.#meanMs) * Math.min(pieceCount * PIECE_WEIGHT, WEIGHT_MAX);
     if (this.#meanMs > this.#slowMs) this.#slowUntilMs = nowMs + SLOW_FOR_MS;
     return Math.min(this.#restMs(diskMs, sizeBytes, nowMs), REST_MS_MAX);

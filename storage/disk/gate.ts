@@ -7,12 +7,10 @@ import { DiskError, type DiskFile, type Done } from './disk';
 import { DiskClock, type Timers } from './disk-clock';
 import { JournalLoad } from './gate-journal';
 import { Lane, type LaneOptions } from './gate-lane';
-import { Pace, PIECE_SIZE_BYTES, PROMPT_MS } from './gate-pace';
+import { Pace, PIECE_SIZE_BYTES, PROMPT_MS, WIDTH } from './gate-pace';
 import { Permits } from './permits';
 import { type ProcessUsage, UNKNOWN_USAGE } from './process-usage';
 
-/** This leaves a thread for the journal, even in an embedded broker with Node's default of four. */
-const WIDTH = 3;
 /** Large batches for many partitions would otherwise take every thread, and even cached reads would wait for the volume. */
 const URGENT_SYNCS_MAX = 8;
 /** A volume's credit hides its limits until bulk work has used it up, but a round trip of this length gives it away. */

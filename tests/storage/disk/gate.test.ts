@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { DiskError, type DiskFile, type Done } from '../../../storage/disk/disk';
 import { DiskGate, type GatedRead } from '../../../storage/disk/gate';
+import { SeededRandom } from '../../sim/random';
 import { memoryDisk, noteFileCalls } from '../store-fixture';
 
 class Bench {
@@ -288,4 +289,29 @@ test('syncs with nothing to write do not open the gate of a slow disk in long tu
   for (let turn = 0; turn < 10; turn++) bench.queue.turn(60);
   bench.isBehind = true;
   expect(bench.syncs(100, 20)).toHaveLength(5);
+});
+
+test.each([
+  ['fast', 0.2, 0.5, false],
+  ['slow', 5, 20, true],
+])('a %s disk still counts as such after a crowd of syncs', (_, minMs, maxMs, isSlow) => {
+  for (let seed = 0; seed < 50; seed++) {
+    const random = new SeededRandom(seed);
+    const bench = new Bench([]);
+    const { gate, queue } = bench;
+    let [startedCount, freeAtMs, leftCount] = [0, 0, 200 + random.below(100)];
+    // The first syncs have nothing to write, which widens the gate. The disk serves the others one after another.
+    const run = (synced: Done): void => {
+      const tookMs = ++startedCount < 120 ? 0 : minMs + (maxMs - minMs) * random.fraction();
+      freeAtMs = Math.max(freeAtMs, queue.nowMs) + tookMs;
+      queue.after(freeAtMs - queue.nowMs, () => synced(null));
+    };
+    for (let left = leftCount; left > 0; left--) gate.sync(run, { sizeBytes: 0 }, () => leftCount--);
+    while (startedCount < 120) queue.turn(10 + random.below(50));
+    while (leftCount > 0) queue.pass(1);
+    gate.journal.written(0.5, queue.nowMs, 100);
+    const startsMs = bench.read(true);
+    queue.pass(1_000);
+    expect([seed, startsMs.length > 1]).toEqual([seed, isSlow]);
+  }
 });
