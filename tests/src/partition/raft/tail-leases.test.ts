@@ -49,6 +49,17 @@ test('a leader owns a batch until its connected followers have it, and then lets
   expect([awaited, write()]).toMatchObject([free, free]);
 });
 
+test('a leader does not keep batches for a follower that has fallen behind its memory', () => {
+  const { cluster, leader } = clusterWithLeader();
+  cluster.node(3).machine.disk.faults.isStalled = true;
+  const leases = Array.from({ length: 60 }, () => new CountedLease());
+  for (const lease of leases) {
+    cluster.append(leader, textBatch(`a=${'1'.repeat(200_000)}`), { lease });
+    cluster.pass(5);
+  }
+  expect(leases.filter(({ ownerCount }) => ownerCount > 0)).toEqual([]);
+});
+
 // The server reads more slowly while its memory is in use, so a forgotten release would slow it down for good.
 test.each([1, 2, 3, 4])(
   'every lease is released after elections, stalls and a deletion (seed %i)',
