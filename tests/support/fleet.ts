@@ -21,7 +21,7 @@ export interface FleetOptions {
   readonly advertisedPort?: (nodeId: number) => number;
 }
 
-const OVERWRITE_RELEASED = './tests/support/overwrite-released-in-process.cjs';
+export const OVERWRITE_RELEASED = './tests/support/overwrite-released-in-process.cjs';
 
 export class Fleet {
   readonly nodeIds: readonly number[];

@@ -1,7 +1,9 @@
 /** A broker in its own network namespace, with a disk that can fail. */
+
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BrokerProcess } from '../../support/broker-process';
+import { OVERWRITE_RELEASED } from '../../support/fleet';
 import { DiskShim } from '../disk-shim';
 import { hostOf, type Network } from './network';
 
@@ -46,7 +48,14 @@ export class Machine {
     };
     this.broker = new BrokerProcess({
       name: `broker ${nodeId}`,
-      command: [...this.#network.enter(nodeId), process.execPath, 'dist/pyralog.js', 'start'],
+      command: [
+        ...this.#network.enter(nodeId),
+        process.execPath,
+        '--require',
+        OVERWRITE_RELEASED,
+        'dist/pyralog.js',
+        'start',
+      ],
       args: [
         '--admin-port',
         `${ADMIN_PORT}`,
