@@ -32,8 +32,8 @@ export interface PeerLinksOptions {
   readonly self: PeerIdentity;
   readonly limits: PeerConnectionLimits;
   readonly listener: PeerListener;
-  /** See `MemoryPlan`. Default: 0. */
-  readonly freeAppendsBytes?: number;
+  /** See `MemoryPlan`. */
+  readonly freeAppendsBytes: number;
   /** null while this node belongs to no cluster. */
   clusterId(): string | null;
   /** See `Hello`; null while this node belongs to no cluster. */
@@ -101,7 +101,7 @@ export class PeerLinks implements Peers {
       listener,
       traffic: this.traffic,
       ownStalls: new OwnStalls(limits),
-      appendPool: new AppendPool(options.freeAppendsBytes ?? 0),
+      appendPool: new AppendPool(options.freeAppendsBytes),
       hasCredentials: options.hasCredentials ?? false,
       records: options.records ?? null,
       hasSoleFounder: options.hasSoleFounder ?? false,

@@ -61,8 +61,22 @@ const mutants: readonly Omit<Mutant, 'rule'>[] = [
   {
     name: 'a leader keeps its batches for a follower that is gone',
     file: 'raft/node.ts',
-    find: 'isConnected && matchIndex < index',
-    replace: 'matchIndex < index',
+    find: 'isConnected && nextIndex >=',
+    replace: 'nextIndex >=',
+    simulation: tailTest,
+  },
+  {
+    name: 'a leader keeps its batches for a follower that reads its log',
+    file: 'raft/node.ts',
+    find: 'nextIndex >= log.tailFirstIndex && matchIndex',
+    replace: 'matchIndex',
+    simulation: tailTest,
+  },
+  {
+    name: 'a batch is reused although a state machine keeps views of it',
+    file: 'src/partition/log/partition-log.ts',
+    find: 'if (listener !== null) entry.lease?.preventReuse();',
+    replace: '',
     simulation: tailTest,
   },
   {

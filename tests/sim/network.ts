@@ -430,7 +430,10 @@ export class Endpoint implements Stream {
       // As on Node's host: a peer that has finished sending waits for nothing more.
       this.#close(null);
       const { peer } = this;
-      this.network.scheduler.after(this.network.latencyMs(), peer.lifetime, () => peer.#close(null));
+      const { scheduler } = this.network;
+      // The close follows the bytes that are still on their way.
+      const atMs = Math.max(peer.#lastArrivalMs, scheduler.nowMs + this.network.latencyMs());
+      scheduler.at(atMs, peer.lifetime, () => peer.#close(null));
     }
   }
 

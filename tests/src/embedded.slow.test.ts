@@ -351,6 +351,30 @@ describe('as an installed package', () => {
     expect(runIn(folder, process.execPath, 'mocked.cjs')).toBe('stopped\n');
   });
 
+  // The tag is a hash of the flags. Under this load, `pyralog start` holds the optimizing compiler.
+  test("a light load leaves V8's flags as the program has set them", () => {
+    folder.write(
+      'flags.cjs',
+      `const { cachedDataVersionTag } = require('node:v8');
+       const tags = new Set([cachedDataVersionTag()]);
+       const { Kafka, logLevel } = require('kafkajs');
+       (async () => {
+         const broker = await require('pyralog').Broker.start();
+         const producer = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING }).producer();
+         await producer.connect();
+         for (let count = 0; count < 300; count++) {
+           await producer.send({ topic: 't', messages: [{ value: 'v' }] });
+           tags.add(cachedDataVersionTag());
+           await new Promise((resolve) => setTimeout(resolve, 3));
+         }
+         await producer.disconnect();
+         await broker.stop();
+         console.log(tags.size);
+       })();`,
+    );
+    expect(runIn(folder, process.execPath, 'flags.cjs')).toBe('1\n');
+  });
+
   // Each start constructs and drops a whole broker: a leak would add up here.
   test('repeated starts do not leak memory', () => {
     folder.write(

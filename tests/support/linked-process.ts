@@ -35,6 +35,7 @@ export async function startLinked(
     host,
     logger,
     listener,
+    freeAppendsBytes: 0,
     self: { nodeId, incarnation: `disk ${nodeId}`, bootId: `${nodeId}` },
     // Generous limits: a busy test machine may block the process for a while.
     limits: {

@@ -63,6 +63,7 @@ export class LinkedNode {
       logger,
       self: { nodeId, incarnation, bootId: `${this.address.slice(7)}.${++this.#boots}` },
       limits,
+      freeAppendsBytes: 0,
       clusterId: () => 'one',
       address: () => ({ host: this.address, port }),
       listener: {

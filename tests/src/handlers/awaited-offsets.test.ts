@@ -11,11 +11,13 @@ import {
   InitProducerIdRequest,
   InitProducerIdResponse,
   MetadataRequest,
+  ProduceRequest,
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
 } from '../../../protocol';
 import { OFFSETS_WAIT_MS, SWEEPS_MAX } from '../../../src/handlers/awaited-offsets';
 import { CLIENT_PORT } from '../../support/cluster-world';
+import { textBatch } from '../../support/fixtures';
 import { MemoryClient } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
 
@@ -79,13 +81,13 @@ async function producerOf(
       return (await cluster.request(nodeId, AddOffsetsToTxnRequest, AddOffsetsToTxnResponse, 0, body))
         .errorCode;
     },
-    async commitOffsets() {
+    async commitOffsets(groupNodeId = group.nodeId) {
       const topics = [
         { name: 't', partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: null }] },
       ];
       const body = { ...producer, topics };
       const response = await cluster.request(
-        group.nodeId,
+        groupNodeId,
         TxnOffsetCommitRequest,
         TxnOffsetCommitResponse,
         3,
@@ -121,6 +123,13 @@ test.each([
     expect(await producer.commitOffsets()).toBe(ErrorCode.NONE);
   },
 );
+
+test('offsets that are sent to the wrong broker do not end the watch', async () => {
+  const producer = await producerOf('librdkafka');
+  expect(await producer.addOffsets()).toBe(ErrorCode.NONE);
+  expect(await producer.commitOffsets(producer.nodeId)).toBe(ErrorCode.NOT_COORDINATOR);
+  expect(await producer.isClosedAfter(OFFSETS_WAIT_MS + 100)).toBe(true);
+});
 
 test('the connection of another client stays open', async () => {
   const producer = await producerOf('apache-kafka-java');
@@ -191,6 +200,31 @@ test('a connection stays open in its first second, in which any client may still
   const connection = await producer.connect();
   await producer.cluster.pass(700);
   expect(connection.isClosed).toBe(false);
+});
+
+test('a connection on which a request has begun to arrive stays open', async () => {
+  const producer = await producerOf('librdkafka');
+  const [silent, sending] = [await producer.connect(), await producer.connect()];
+  sending.sendBytes(Buffer.of(0, 0, 0, 50, 0));
+  expect(await producer.addOffsets()).toBe(ErrorCode.NONE);
+  await producer.cluster.pass(2 * OFFSETS_WAIT_MS + 100);
+  expect([silent.isClosed, sending.isClosed]).toEqual([true, false]);
+});
+
+test('a record that crosses the close is stored', async () => {
+  const producer = await producerOf('librdkafka');
+  const { cluster, nodeId } = producer;
+  expect(await cluster.move([nodeId])).toBe('NONE');
+  await cluster.settled();
+  const connection = await producer.connect();
+  expect(await producer.addOffsets()).toBe(ErrorCode.NONE);
+  await cluster.pass(2 * OFFSETS_WAIT_MS - 100);
+  const slow = { delayMs: 200, bytesPerSecond: 1e9 };
+  cluster.world.network.shape('192.0.2.1', cluster.node(nodeId).machine.address, slow);
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records: textBatch('a=1') }] }];
+  connection.send(ProduceRequest, 9, { acks: 0, timeoutMs: 1_000, topicData });
+  await cluster.pass(1_000);
+  expect([connection.isClosed, cluster.replicaOn(nodeId)!.highWatermark]).toEqual([true, 1]);
 });
 
 test('the only broker closes no connection that it cannot identify', async () => {

@@ -60,6 +60,17 @@ test('a leader does not keep batches for a follower that has fallen behind its m
   expect(leases.filter(({ ownerCount }) => ownerCount > 0)).toEqual([]);
 });
 
+test('a batch that a state machine has seen is not reused', () => {
+  const { cluster, leader } = clusterWithLeader();
+  const ignore = (): void => {};
+  const listener = { onLeading: ignore, onFollowing: ignore, onReplaced: ignore, onRecovered: ignore };
+  leader.listen({ ...listener, onCommitted: ignore });
+  const lease = new CountedLease();
+  cluster.append(leader, textBatch('a=1'), { lease });
+  cluster.pass(100);
+  expect(lease).toMatchObject({ ownerCount: 0, isReusable: false });
+});
+
 // The server reads more slowly while its memory is in use, so a forgotten release would slow it down for good.
 test.each([1, 2, 3, 4])(
   'every lease is released after elections, stalls and a deletion (seed %i)',
