@@ -19,8 +19,10 @@ const TURN_COUNT_MIN = 10;
 const BUSY_SHARE = 0.5;
 /** A load is light after this many checks that have not found it busy. */
 export const LIGHT_CHECK_COUNT = 5;
-/** Under a light load the compiler gets one interval in this many, so that the code still becomes fast within minutes. */
+/** Under a light load the compiler gets one interval in this many, so that the code still becomes faster. */
 export const LIGHT_PERIOD_COUNT = 40;
+/** A broker is warm after this many checks with a load. Its jobs are rare by then, and holding them would only release them in bursts. */
+export const NEW_CHECK_COUNT = 300;
 
 /** The operator has chosen the compilers, and turning one on would override that. */
 const COMPILER_OPTION =
@@ -57,14 +59,15 @@ export class Optimizer {
   readonly events: Required<LoadEvents> = {
     onFailover: () => this.#pause(),
     onPartitionTurn: () => {
-      if (this.#watchesLoad && this.#turnCount++ === 0) this.#planCheck();
+      if (this.#checksLeft > 0 && this.#turnCount++ === 0) this.#planCheck();
     },
   };
   readonly #setOn: (isOn: boolean) => void;
   readonly #host: OptimizerHost;
   #isPaused = false;
   #nextPauseMs = 0;
-  #watchesLoad = false;
+  /** The checks with a load until the broker is warm; 0 before its start is complete. */
+  #checksLeft = 0;
   /** Since the last check; 0 while no check is planned. */
   #turnCount = 0;
   /** The checks in a row that have found a load, but no busy event loop. */
@@ -77,7 +80,7 @@ export class Optimizer {
 
   /** Called when the start is complete. Until then, the flags must not depend on timing, or no code cache would fit them. */
   watchLoad(): void {
-    this.#watchesLoad = true;
+    this.#checksLeft = NEW_CHECK_COUNT;
   }
 
   /**
@@ -103,11 +106,11 @@ export class Optimizer {
     const [beganMs, activeMs] = [host.clock.nowMs(), host.activeMs()];
     this.#turnCount = 1;
     host.clock.after(CHECK_MS, () => {
-      const hasLoad = this.#turnCount > TURN_COUNT_MIN;
+      const isWatched = this.#turnCount > TURN_COUNT_MIN && --this.#checksLeft > 0;
       const isBusy = host.activeMs() - activeMs >= BUSY_SHARE * (host.clock.nowMs() - beganMs);
-      this.#lightCount = hasLoad && !isBusy ? this.#lightCount + 1 : 0;
+      this.#lightCount = isWatched && !isBusy ? this.#lightCount + 1 : 0;
       this.#apply();
-      if (hasLoad) this.#planCheck();
+      if (isWatched) this.#planCheck();
       else this.#turnCount = 0;
     });
   }

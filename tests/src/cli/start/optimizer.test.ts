@@ -4,6 +4,7 @@ import {
   CHECK_MS,
   LIGHT_CHECK_COUNT,
   LIGHT_PERIOD_COUNT,
+  NEW_CHECK_COUNT,
   openOptimizer,
   PAUSE_INTERVAL_MS,
   PAUSE_MS,
@@ -69,6 +70,14 @@ test('an idle broker has no timer and the default flags, and a later load is not
   queue.pass(2 * CHECK_MS);
   expect([queue.timerCount, isOn()]).toEqual([0, true]);
   expect(load(1_000, 0.3)).toBe(HELD_AFTER_MS);
+});
+
+test('a warm broker never holds the compiler and has no timer, but idle time does not warm it', () => {
+  const { load, queue } = watching();
+  const newMs = NEW_CHECK_COUNT * CHECK_MS;
+  load(2 * newMs, 0.01, 20);
+  expect(load(newMs, 0.3)).toBeLessThan(newMs / 10);
+  expect([load(PERIOD_MS, 0.3), queue.timerCount]).toEqual([PERIOD_MS, 0]);
 });
 
 test('occasional requests change no flag', () => {
