@@ -365,6 +365,7 @@ describe('as an installed package', () => {
          for (let count = 0; count < 300; count++) {
            await producer.send({ topic: 't', messages: [{ value: 'v' }] });
            tags.add(cachedDataVersionTag());
+           // This pause waits for nothing. It keeps the load light, because a busy broker never holds the compiler.
            await new Promise((resolve) => setTimeout(resolve, 3));
          }
          await producer.disconnect();
