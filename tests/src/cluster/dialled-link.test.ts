@@ -1,7 +1,9 @@
+import { DialledLink } from '../../../src/cluster/dialled-link';
 import { FramePieces } from '../../../src/cluster/frame-pieces';
 import { ReceivedFrame } from '../../../src/cluster/frame-reader';
 import { FrameKind, LANE_COUNT } from '../../../src/cluster/link-frames';
 import { SendWindow } from '../../../src/cluster/send-window';
+import type { Stream } from '../../../src/host/host';
 import { type BulkLoad, runBulkLoad, sendBatch } from './bulk-load';
 import { Cluster, type LinkedNode, limits } from './rig';
 
@@ -71,4 +73,31 @@ test.each([
 ])('a piece is rejected with "%s"', (message, fields) => {
   const bytes = Buffer.from([FrameKind.piece, ...fields]);
   expect(() => new FramePieces(1_000).add(new ReceivedFrame(bytes, 0, bytes.length, true))).toThrow(message);
+});
+
+test('the last frames of a finished link stay intact when an earlier write ends', () => {
+  const cluster = new Cluster(1, [1]);
+  const writes: { buffers: readonly Uint8Array[]; written: () => void }[] = [];
+  const stream = { write: (buffers, written) => void writes.push({ buffers, written }), end() {} } as Stream;
+  const { host } = cluster.nodes[0]!.machine;
+  const identity = { nodeId: 1, incarnation: 'a', bootId: 'b' };
+  const link = new DialledLink({
+    host,
+    connect: (_at, _handler, done) => host.endOfTurn(() => done(null, stream)),
+    at: { host: 'peer', port: 1, timeoutMs: 1_000 },
+    onConnected: () => ({ ...identity, formats: [3, 3], clusterId: null, link: 1, host: '', port: 1 }),
+    unsentSizeBytesMax: 1_000,
+    traffic: { bytesIn: 0, bytesOut: 0 },
+    onResponse() {},
+    onClosed() {},
+  });
+  cluster.advance(1);
+  link.state = 'open';
+  link.body(FrameKind.told, 0, 'words', Buffer.from('first'));
+  cluster.advance(1);
+  link.body(FrameKind.told, 0, 'words', Buffer.from('last'));
+  link.finish();
+  const [, first, last] = writes;
+  first!.written();
+  expect(Buffer.concat(last!.buffers).toString()).toMatch(/last$/);
 });
