@@ -62,8 +62,8 @@ export const TENANT_MUTANTS: readonly Mutant[] = [
   {
     name: "a tenant's change of a topic that its broker lacks does not wait for the metadata",
     ...withOldMetadata,
-    file: 'src/handlers/access/current-topics.ts',
-    find: '!topicsOf(request).some(mayBeNew)',
+    file: 'src/handlers/access/current-acls.ts',
+    find: '!mayChange(request, context)',
     replace: 'true',
   },
   {

@@ -12,7 +12,7 @@ import { ResourceType } from '../../config/config-entry';
 import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
 import type { Handler } from '../handler';
 import { consumerGroupDescribeGuard, consumerGroupHeartbeatGuard } from './consumer-groups';
-import { withCurrentTopics } from './current-topics';
+import { withCurrentAcls } from './current-acls';
 import { each } from './each';
 import { inWords } from './error-messages';
 import {
@@ -89,26 +89,41 @@ interface Configured {
 }
 
 /** Configs of brokers, broker loggers and client metrics subscriptions are authorized on the cluster resource. */
+function resourceOf({ resourceName, resourceType }: Configured): readonly [type: number, name: string] {
+  if (resourceType === ResourceType.topic) return [Resource.topic, resourceName];
+  if (resourceType === ResourceType.group) return [Resource.group, resourceName];
+  return [Resource.cluster, CLUSTER_NAME];
+}
+
 const eachConfig = (responses: string, operation: number): Guard =>
-  each('resources', responses, () => ({ resourceName, resourceType }: Configured) => {
-    if (resourceType === ResourceType.topic) return [operation, Resource.topic, resourceName];
-    if (resourceType === ResourceType.group) return [operation, Resource.group, resourceName];
-    return [operation, Resource.cluster, CLUSTER_NAME];
-  });
+  each('resources', responses, () => (configured: Configured) => [operation, ...resourceOf(configured)]);
 
 const alterSettings = all(
-  withCurrentTopics(alterConfigs, ({ resources }: { readonly resources: readonly Configured[] }) =>
-    resources.flatMap(({ resourceName: name, resourceType }) =>
-      resourceType === ResourceType.topic ? { name } : [],
+  // Log levels do not pass through the controller, and are needed most on a broker that is cut off.
+  withCurrentAcls(({ resources }: { readonly resources: readonly Configured[] }, { permissions }) =>
+    resources.some(
+      (one) =>
+        one.resourceType !== ResourceType.brokerLogger && permissions.sees(alterConfigs, ...resourceOf(one)),
     ),
   ),
   eachConfig('responses', alterConfigs),
 );
 
 const createPartitions = all(
-  withCurrentTopics(alter, ({ topics }: CreatePartitionsRequest) => topics),
+  withCurrentAcls(({ topics }: CreatePartitionsRequest, { permissions }) =>
+    topics.some(({ name }) => permissions.sees(alter, Resource.topic, name)),
+  ),
   each('topics', 'results', topicPermission(alter)),
 );
+
+/** A change that the controller makes. */
+const changingCluster = (operation: number): Guard =>
+  all(
+    withCurrentAcls((_request, { permissions }) =>
+      permissions.sees(operation, Resource.cluster, CLUSTER_NAME),
+    ),
+    onCluster(operation),
+  );
 
 /** Reports a denied topic in its partitions' error codes, whereas the handler would fail the whole request. */
 const byPartition: Guard<OffsetDeleteRequest> = (handler) => ({
@@ -159,8 +174,8 @@ export const guards: Readonly<Record<number, Guard>> = {
   27: writeTxnMarkers,
   28: all(onTransaction(write), onGroup(read), each('topics', 'topics', topicPermission(read, 6), 'first')),
   29: onCluster(describe),
-  30: onCluster(alter),
-  31: onCluster(alter),
+  30: changingCluster(alter),
+  31: changingCluster(alter),
   32: eachConfig('results', describeConfigs),
   33: alterSettings,
   34: onCluster(alter),
@@ -174,21 +189,21 @@ export const guards: Readonly<Record<number, Guard>> = {
   42: eachGroup('groupsNames', 'results', Operation.delete),
   43: onCluster(alter),
   44: alterSettings,
-  45: onCluster(alter),
+  45: changingCluster(alter),
   46: onCluster(describe),
   47: offsetDelete,
   48: onCluster(describeConfigs),
-  49: onCluster(alterConfigs),
+  49: changingCluster(alterConfigs),
   50: onCluster(describe),
-  51: onCluster(alter),
+  51: changingCluster(alter),
   55: onCluster(describe),
-  57: onCluster(alter),
+  57: changingCluster(alter),
   60: open,
   61: each('topics', 'topics', topicPermission(read)),
-  64: onCluster(alter),
-  80: onCluster(alter),
-  81: onCluster(alter),
-  94: onCluster(alter),
+  64: changingCluster(alter),
+  80: changingCluster(alter),
+  81: changingCluster(alter),
+  94: changingCluster(alter),
   65: describeTransactionsGuard,
   66: open,
   68: consumerGroupHeartbeatGuard,

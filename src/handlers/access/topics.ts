@@ -13,7 +13,7 @@ import { unknownTopic } from '../../metadata/controller/deletions';
 import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
 import type { RequestContext } from '../handler';
 import { findTopic } from '../topics';
-import { withCurrentTopics } from './current-topics';
+import { withCurrentAcls } from './current-acls';
 import { each } from './each';
 import { all, answering, changed, type Guard } from './guard';
 
@@ -84,10 +84,16 @@ const mayDelete: Guard<DeleteTopicsRequest, Deleted> = (handler) => ({
 });
 
 export const deleteTopicsGuard = all(
-  withCurrentTopics(Operation.delete, ({ topicNames, topics }: DeleteTopicsRequest) => [
-    ...topicNames.map((name) => ({ name })),
-    ...topics,
-  ]),
+  withCurrentAcls(({ topicNames, topics }: DeleteTopicsRequest, { broker, permissions }) => {
+    const nameOf = ({ name, topicId }: Named) =>
+      name ?? broker.metadata.image.topicsById.get(topicId)?.name ?? [];
+    return (
+      permissions.sees(Operation.delete, Resource.cluster, CLUSTER_NAME) ||
+      [...topicNames, ...topics.flatMap(nameOf)].some((name) =>
+        permissions.sees(Operation.delete, Resource.topic, name),
+      )
+    );
+  }),
   mayDelete,
 );
 

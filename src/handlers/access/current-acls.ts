@@ -1,0 +1,46 @@
+/** Authorizes a change of the metadata with the controller's ACLs and topics, on a broker that may lag behind them. */
+
+import { ErrorCode } from '../../../protocol';
+import { everyRight } from '../../security/authorizer/permissions';
+import { delayed } from '../delayed';
+import type { Handled, RequestContext } from '../handler';
+import { arrivingNow } from '../topics';
+import { handledLater } from '../with-promise';
+import type { Guard } from './guard';
+
+/** For a request without a timeout of its own, or with one that asks for no wait. */
+const CATCH_UP_TIMEOUT_MS = 30_000;
+
+/**
+ * The request arrives again once this broker has the controller's metadata. Otherwise it could pass on a right that has been
+ * revoked, and a topic that was created a moment ago would be reported as missing (`checkedIdOf`). An outdated broker would wait
+ * in vain, so it sends the client to another one.
+ *
+ * @param mayChange  Whether the present ACLs allow any part of the request. A client that would be denied does not wait.
+ */
+export const withCurrentAcls =
+  <Request>(mayChange: (request: Request, context: RequestContext) => boolean): Guard<Request> =>
+  (handler) => ({
+    ...handler,
+    handle(request, context) {
+      const { broker, permissions } = context;
+      if (permissions === everyRight || !mayChange(request, context)) return handler.handle(request, context);
+      const refuse = (): Handled<unknown> => {
+        const errorCode = broker.fitness.isOutdated ? ErrorCode.NOT_CONTROLLER : ErrorCode.REQUEST_TIMED_OUT;
+        return { response: handler.errorResponse(request, errorCode, context) };
+      };
+      if (broker.fitness.isOutdated) return refuse();
+      const { timeoutMs = 0 } = request as { readonly timeoutMs?: number };
+      const arriveAgain = (isCurrent: boolean): Handled<unknown> =>
+        isCurrent ? handler.handle(request, arrivingNow(context)) : refuse();
+      return handledLater(
+        delayed((respond) =>
+          broker.metadata.catchUp(
+            timeoutMs > 0 ? timeoutMs : CATCH_UP_TIMEOUT_MS,
+            respond(arriveAgain),
+            true,
+          ),
+        ),
+      );
+    },
+  });
