@@ -59,6 +59,9 @@ const AS_TEXT = "To send every line as text, add -D '\\n'";
 const RECORD_START = `[[\\s]*\\{\\s*["'\\u201c]?(?:${recordFields.join('|')})["'\\u201d]?\\s*:`;
 const beginsAsRecord = new RegExp(`^(?:\\s*(?:#|//).*[\\r\\n])*${RECORD_START}`);
 
+const withLine = (error: unknown): unknown =>
+  error instanceof InputError ? new ArgumentError(`Line ${error.line}: ${error.reason}`) : error;
+
 export class InputRecords {
   readonly #options: InputOptions;
   readonly #warn: (message: string) => void;
@@ -116,10 +119,10 @@ export class InputRecords {
   }
 
   /**
-   * Yields the records that are now complete.
+   * Returns the records that are now complete.
    * @throws ArgumentError  with the number of the line, after the records before it.
    */
-  *add(chunk: Buffer, isLast: boolean, nowMs: number): Generator<InputRecord> {
+  add(chunk: Buffer, isLast: boolean, nowMs: number): Iterable<InputRecord> {
     // Each value is parsed only when it is needed, so that it dies young.
     let items: Iterable<JsonItem | InputError> = this.#json.items(chunk, isLast);
     let chunks = [chunk];
@@ -131,14 +134,14 @@ export class InputRecords {
       if (parsed[0] !== undefined) this.#format = this.#formatOf(parsed[0]);
       else if (isLast) this.#format = this.#json.hadArray ? 'json' : 'text';
       else if (this.#heldSizeBytes > HELD_SIZE_BYTES_MAX) this.#format = 'text';
-      else return;
+      else return [];
       chunks = this.#held.splice(0);
     }
+    if (this.#format === 'json') return this.#jsonRecords(items, nowMs);
     try {
-      if (this.#format === 'json') yield* this.#jsonRecords(items, nowMs);
-      else yield* this.#textRecords(chunks.length === 1 ? chunk : Buffer.concat(chunks), isLast, nowMs);
+      return this.#textRecords(chunks.length === 1 ? chunk : Buffer.concat(chunks), isLast, nowMs);
     } catch (error) {
-      throw error instanceof InputError ? new ArgumentError(`Line ${error.line}: ${error.reason}`) : error;
+      throw withLine(error);
     }
   }
 
@@ -169,12 +172,16 @@ export class InputRecords {
   }
 
   *#jsonRecords(items: Iterable<JsonItem | InputError>, nowMs: number): Generator<InputRecord> {
-    for (const item of items) {
-      if (item instanceof InputError) throw item;
-      const record = this.#jsonRecord(item, nowMs);
-      if (record === null) continue;
-      if (record.position !== record.line) this.#noun = 'record';
-      if (this.#options.only?.has(record.position) !== false) yield record;
+    try {
+      for (const item of items) {
+        if (item instanceof InputError) throw item;
+        const record = this.#jsonRecord(item, nowMs);
+        if (record === null) continue;
+        if (record.position !== record.line) this.#noun = 'record';
+        if (this.#options.only?.has(record.position) !== false) yield record;
+      }
+    } catch (error) {
+      throw withLine(error);
     }
   }
 
@@ -230,7 +237,7 @@ export class InputRecords {
   }
 
   /** Unless `-D` sets the delimiter, a byte order mark and the carriage return of a line end are not data. */
-  *#textRecords(chunk: Buffer, isLast: boolean, nowMs: number): Generator<InputRecord> {
+  #textRecords(chunk: Buffer, isLast: boolean, nowMs: number): InputRecord[] {
     const isRaw = this.#options.delimiter !== undefined;
     // A blank line is not JSON, so it cannot be a value that is encoded.
     const skipsBlanks = this.#options.encoded?.includes('value') === true && !this.#options.nullOnEmpty;
@@ -249,6 +256,7 @@ export class InputRecords {
     }
     if (lines.length > 0) this.#dueMs = null;
     if (this.#options.json && !isRaw) this.#expectNoRecord(lines);
+    const records: InputRecord[] = [];
     for (const bytes of lines) {
       const line = ++this.#line;
       if (this.#options.only?.has(line) === false) continue;
@@ -259,8 +267,9 @@ export class InputRecords {
           'a carriage return is sent as data, because the first line ends in a line feed',
         );
       if (skipsBlanks && bytes.every((byte) => byte === SPACE || byte === TAB)) continue;
-      yield this.#fromText(bytes, this.#options.timestamp ?? nowMs, line);
+      records.push(this.#fromText(bytes, this.#options.timestamp ?? nowMs, line));
     }
+    return records;
   }
 
   /** Checks the lines together, so that a file of records below a stray first line stores nothing. */

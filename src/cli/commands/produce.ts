@@ -193,9 +193,10 @@ async function produce(session: Session, argv: ProduceArguments, encoders: Encod
   let [lastPosition, isComplete, inputError] = [0, false, null as unknown];
   try {
     for await (const records of listsOfInput(stream, input, encoders)) {
-      const placed = await place(records);
+      // Only JSON records bring their own partitions and timestamps.
+      const placed = argv.json ? await place(records) : records;
       // A test may choose --timestamp in order to see its records expire.
-      if (argv.timestamp === undefined) await keepOld(placed);
+      if (argv.json && argv.timestamp === undefined) await keepOld(placed);
       await upload.add(placed);
       lastPosition = records.at(-1)!.position;
     }

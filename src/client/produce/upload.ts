@@ -120,9 +120,8 @@ export class Upload {
     const records = list.slice(from, to);
     try {
       const outcomes = this.#producer.send(partition, records, this.#stop);
-      const [lines, positions] = [records.map(({ line }) => line), records.map(({ position }) => position)];
       this.#pendingSizeBytes += sizeBytes;
-      this.#pending.push(this.#account({ partition, sizeBytes, lines, positions }, outcomes));
+      this.#pending.push(this.#account({ partition, sizeBytes, ...numbersOf(records) }, outcomes));
       return to;
     } catch (error) {
       // The batch could not be built, for instance because this version of Node lacks the codec.
@@ -132,7 +131,7 @@ export class Upload {
   }
 
   async #account(
-    batch: { partition: number; sizeBytes: number; lines: number[]; positions: number[] },
+    batch: { partition: number; sizeBytes: number; lines: Float64Array; positions: Float64Array },
     coming: Promise<readonly BatchOutcome[]>,
   ): Promise<void> {
     const { lines, partition, positions, sizeBytes } = batch;
@@ -160,6 +159,16 @@ export class Upload {
     this.#pendingSizeBytes -= sizeBytes;
     this.#pending.shift();
   }
+}
+
+/** The records themselves would outlive the young generation while their batch waits for its outcome. */
+function numbersOf(records: readonly NumberedRecord[]): { lines: Float64Array; positions: Float64Array } {
+  const [lines, positions] = [new Float64Array(records.length), new Float64Array(records.length)];
+  for (let at = 0; at < records.length; at++) {
+    lines[at] = records[at]!.line;
+    positions[at] = records[at]!.position;
+  }
+  return { lines, positions };
 }
 
 /** Where a batch ends that has at least one record, and a bound of its size. */
