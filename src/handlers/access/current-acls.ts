@@ -13,23 +13,27 @@ const CATCH_UP_TIMEOUT_MS = 30_000;
 
 /**
  * The request arrives again once this broker has the controller's metadata. Otherwise it could pass on a right that has been
- * revoked, and a topic that was created a moment ago would be reported as missing (`checkedIdOf`). An outdated broker would wait
- * in vain, so it sends the client to another one.
+ * revoked, and a topic that was created a moment ago would be reported as missing (`checkedIdOf`).
  *
  * @param mayChange  Whether the present ACLs allow any part of the request. A client that would be denied does not wait.
+ * @param isRedirected  All clients repeat this API at another broker after NOT_CONTROLLER, so an outdated one does not wait.
  */
 export const withCurrentAcls =
-  <Request>(mayChange: (request: Request, context: RequestContext) => boolean): Guard<Request> =>
+  <Request>(
+    mayChange: (request: Request, context: RequestContext) => boolean,
+    isRedirected = false,
+  ): Guard<Request> =>
   (handler) => ({
     ...handler,
     handle(request, context) {
       const { broker, permissions } = context;
       if (permissions === everyRight || !mayChange(request, context)) return handler.handle(request, context);
+      const sendsAway = (): boolean => isRedirected && broker.fitness.isOutdated;
       const refuse = (): Handled<unknown> => {
-        const errorCode = broker.fitness.isOutdated ? ErrorCode.NOT_CONTROLLER : ErrorCode.REQUEST_TIMED_OUT;
+        const errorCode = sendsAway() ? ErrorCode.NOT_CONTROLLER : ErrorCode.REQUEST_TIMED_OUT;
         return { response: handler.errorResponse(request, errorCode, context) };
       };
-      if (broker.fitness.isOutdated) return refuse();
+      if (sendsAway()) return refuse();
       const { timeoutMs = 0 } = request as { readonly timeoutMs?: number };
       const arriveAgain = (isCurrent: boolean): Handled<unknown> =>
         isCurrent ? handler.handle(request, arrivingNow(context)) : refuse();
@@ -38,7 +42,7 @@ export const withCurrentAcls =
           broker.metadata.catchUp(
             timeoutMs > 0 ? timeoutMs : CATCH_UP_TIMEOUT_MS,
             respond(arriveAgain),
-            true,
+            isRedirected,
           ),
         ),
       );

@@ -3,6 +3,7 @@
  * first resolve their resources (Fetch and topic listings). An API without an entry is denied.
  */
 import {
+  type CreateDelegationTokenRequest,
   type CreatePartitionsRequest,
   ErrorCode,
   type FindCoordinatorRequest,
@@ -110,8 +111,10 @@ const alterSettings = all(
 );
 
 const createPartitions = all(
-  withCurrentAcls(({ topics }: CreatePartitionsRequest, { permissions }) =>
-    topics.some(({ name }) => permissions.sees(alter, Resource.topic, name)),
+  withCurrentAcls(
+    ({ topics }: CreatePartitionsRequest, { permissions }) =>
+      topics.some(({ name }) => permissions.sees(alter, Resource.topic, name)),
+    true,
   ),
   each('topics', 'results', topicPermission(alter)),
 );
@@ -146,6 +149,11 @@ const offsetDelete: Guard = (handler) => {
   )(byPartition(handler as Handler<never, never>));
   return onGroup(Operation.delete)({ ...ofTopics, errorResponse: handler.errorResponse });
 };
+
+/** Only a token for another owner requires a permission, which the handler checks. */
+const createToken = withCurrentAcls(({ ownerPrincipalName }: CreateDelegationTokenRequest) =>
+  Boolean(ownerPrincipalName),
+);
 
 export const guards: Readonly<Record<number, Guard>> = {
   0: produceGuard,
@@ -182,7 +190,7 @@ export const guards: Readonly<Record<number, Guard>> = {
   35: onCluster(describe),
   36: open,
   37: createPartitions,
-  38: open,
+  38: createToken,
   39: open,
   40: open,
   41: open,

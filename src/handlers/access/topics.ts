@@ -93,7 +93,7 @@ export const deleteTopicsGuard = all(
         permissions.sees(Operation.delete, Resource.topic, name),
       )
     );
-  }),
+  }, true),
   mayDelete,
 );
 
