@@ -7,6 +7,7 @@ import { latestTimestamp, listOffsets } from '../../../src/client/admin/offsets'
 import { describeQuorum } from '../../../src/client/admin/quorum';
 import type { Cluster } from '../../../src/client/cluster';
 import { Reader } from '../../../src/client/consume/reader';
+import { waitUntil } from '../../support/wait';
 import { makeTopic, restoreLeaders } from '../cluster/failover';
 import { clusterAt } from '../group-load';
 import { Application, CLIENTS, RAW } from './clients';
@@ -82,14 +83,21 @@ export async function startApplications(
 ): Promise<Application[]> {
   const { clients, folder, isTuned, partitions, rate } = plan;
   return withCluster(bootstrap, async (cluster) => {
-    for (const topic of clients) {
-      await makeTopic(cluster, topic, partitions);
-      if (topic !== RAW) await makeTopic(cluster, `${topic}-transactions`, TRANSACTION_PARTITIONS);
-    }
+    const topics = new Map(clients.map((topic) => [topic, partitions]));
+    for (const topic of clients)
+      if (topic !== RAW) topics.set(`${topic}-transactions`, TRANSACTION_PARTITIONS);
+    for (const [topic, count] of topics) await makeTopic(cluster, topic, count);
     // Creates the internal topics, whose leaders must be the preferred ones before the ids are chosen.
     for (const type of ['group', 'transaction'] as const)
       await cluster.retrying(() => cluster.findCoordinator(type, 'first'));
     await restoreLeaders(bootstrap, null);
+    // A broker of Kafka may not know a new topic yet, which ends KafkaJS.
+    for (const address of bootstrap.split(','))
+      await withCluster(address, (one) =>
+        waitUntil(`${address} to know all topics`, async () =>
+          (await one.describe([...topics.keys()])).topics.every(({ errorCode }) => errorCode === 0),
+        ),
+      );
     const applications: Application[] = [];
     for (const topic of clients) {
       const group = await keyAt(cluster, 'group', topic, GROUP_COORDINATOR);
