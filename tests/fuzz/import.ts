@@ -78,7 +78,11 @@ async function check(directory: string): Promise<boolean> {
   const errors: string[] = [];
   const broker = await Broker.start({
     storage: { directory },
-    config: { 'journal.file.bytes': 1 << 20, 'node.id': nodeId },
+    config: {
+      'journal.file.bytes': 1 << 20,
+      'node.id': nodeId,
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    },
     log: ({ level, message }) => void (level === 'error' && errors.push(message)),
   });
   await broker.stop();
