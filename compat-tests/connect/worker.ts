@@ -106,8 +106,8 @@ export class Worker {
   }
 
   async #end(signal: NodeJS.Signals): Promise<void> {
+    // The child stays known, so that `kill` ends a worker whose stop hangs. Connect's REST server sometimes does.
     const child = this.#child;
-    this.#child = null;
     if (child === null || child.exitCode !== null || child.signalCode !== null) return;
     const ended = once(child, 'exit');
     child.kill(signal);
@@ -116,7 +116,10 @@ export class Worker {
 
   /** An error that `holds` throws is retried; one that it returns ends the wait. */
   async #until(what: string, holds: () => Promise<boolean | Error>): Promise<void> {
-    const check = () => (this.#child?.exitCode === null ? holds() : new Error('the worker has ended'));
+    const check = () =>
+      this.#child?.exitCode === null && this.#child.signalCode === null
+        ? holds()
+        : new Error('the worker has ended');
     const options = { timeoutMs: CHANGE_WITHIN_MS, intervalMs: 50 };
     const outcome = await waitUntil<boolean | Error>(what, check, options).catch((error: Error) => error);
     if (outcome instanceof Error) throw new Error(`${outcome.message}\n${this.#logTail()}`);
