@@ -47,7 +47,7 @@ export async function logInWithToken(
 const user = (name: string) => ({ principalType: 'User', principalName: name });
 
 export async function createToken(
-  { world }: SimulatedBroker,
+  { world }: Pick<SimulatedBroker, 'world'>,
   client: MemoryClient,
   requested: { owner?: string; renewers?: readonly string[]; maxLifetimeMs?: number; version?: number } = {},
 ): Promise<CreateDelegationTokenResponse> {

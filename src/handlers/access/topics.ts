@@ -47,7 +47,16 @@ const withoutConfigs = answering((response: Created, { permissions }) => ({
   }),
 }));
 
-export const createTopicsGuard = all(withoutConfigs, mayCreate);
+export const createTopicsGuard = all(
+  withCurrentAcls(
+    ({ topics }: CreateTopicsRequest, { permissions }) =>
+      permissions.sees(create, Resource.cluster, CLUSTER_NAME) ||
+      topics.some(({ name }) => permissions.sees(create, Resource.topic, name)),
+    true,
+  ),
+  withoutConfigs,
+  mayCreate,
+);
 
 const notAllowed = {
   errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,

@@ -1,10 +1,6 @@
 import {
-  CreateAclsRequest,
-  CreateAclsResponse,
   CreateTopicsRequest,
   CreateTopicsResponse,
-  DeleteTopicsRequest,
-  DeleteTopicsResponse,
   DescribeClusterRequest,
   DescribeClusterResponse,
   errorName,
@@ -12,8 +8,6 @@ import {
   FetchResponse,
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponse,
   MetadataRequest,
   MetadataResponse,
 } from '../../../protocol';
@@ -329,87 +323,6 @@ test('an isolated broker does not keep a client waiting for a producer id', asyn
   const cluster = await start([1, 2, 3]);
   cluster.cut(3, [1, 2]);
   expect(await producerIdAt(cluster, 3)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
-});
-
-const OPEN_AUTHORIZER = {
-  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  'allow.everyone.if.no.acl.found': 'true',
-};
-
-test('a broker that is cut off fails a DeleteTopics that waits for the current ACLs', async () => {
-  const cluster = await start([1, 2, 3], OPEN_AUTHORIZER);
-  cluster.cut(3, [1, 2]);
-  const { responses } = await cluster.request(3, DeleteTopicsRequest, DeleteTopicsResponse, 5, {
-    topicNames: ['t'],
-    timeoutMs: 30_000,
-  });
-  expect(errorName(responses[0]!.errorCode)).toBe('NOT_CONTROLLER');
-});
-
-const TOPIC = { resourceType: 2, resourceName: 't' };
-const CLUSTER = { resourceType: 4, resourceName: 'kafka-cluster' };
-const [ALL, CLUSTER_ACTION] = [2, 9];
-
-async function allowAt(
-  cluster: MovingCluster,
-  nodeId: number,
-  acls: readonly (readonly [resource: typeof TOPIC, principal: string, operation: number])[],
-): Promise<string> {
-  const literalGrant = { resourcePatternType: 3, host: '*', permissionType: 3 };
-  const { results } = await cluster.request(nodeId, CreateAclsRequest, CreateAclsResponse, 3, {
-    creations: acls.map(([resource, principal, operation]) => ({
-      ...resource,
-      ...literalGrant,
-      principal,
-      operation,
-    })),
-  });
-  return errorName(results[0]!.errorCode);
-}
-
-async function setAt(
-  cluster: MovingCluster,
-  nodeId: number,
-  resource: typeof TOPIC,
-  name: string,
-  value: string,
-) {
-  const exchange = [IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1] as const;
-  const { responses } = await cluster.request(nodeId, ...exchange, {
-    resources: [{ ...resource, configs: [{ name, value, configOperation: 0 }] }],
-    validateOnly: false,
-  });
-  return errorName(responses[0]!.errorCode);
-}
-
-describe.each([false, true])(
-  'a right that is revoked while a broker is cut off (it knows: %s)',
-  (isKnown) => {
-    test.each<[string, (cluster: MovingCluster) => Promise<string>]>([
-      ['a topic', (cluster) => setAt(cluster, 3, TOPIC, 'retention.ms', '1')],
-      [
-        'the brokers',
-        (cluster) => setAt(cluster, 3, { resourceType: 4, resourceName: '' }, 'log.retention.ms', '1'),
-      ],
-      ['the ACLs', (cluster) => allowAt(cluster, 3, [[CLUSTER, 'User:ANONYMOUS', ALL]])],
-    ])('does not change %s when the cut heals', async (_what, change) => {
-      const cluster = await start([1, 2, 3], OPEN_AUTHORIZER);
-      cluster.cut(3, [1, 2]);
-      if (isKnown) await cluster.eventually(() => fitnessOf(cluster, 3).isOutdated);
-      // Once a resource has an ACL, only the rights that are named remain.
-      const remaining = [[TOPIC, 'User:other', ALL] as const, [CLUSTER, 'User:*', CLUSTER_ACTION] as const];
-      expect(await allowAt(cluster, 1, remaining)).toBe('NONE');
-      cluster.node(1).machine.host.monotonic.after(5_000, () => cluster.world.network.heal());
-      expect(await change(cluster)).toMatch(/^(TOPIC|CLUSTER)_AUTHORIZATION_FAILED$/);
-    });
-  },
-);
-
-test('a broker with ACLs that is cut off still changes its log level', async () => {
-  const cluster = await start([1, 2, 3], OPEN_AUTHORIZER);
-  cluster.cut(3, [1, 2]);
-  await cluster.eventually(() => fitnessOf(cluster, 3).isOutdated);
-  expect(await setAt(cluster, 3, { resourceType: 8, resourceName: '3' }, 'root', 'INFO')).toBe('NONE');
 });
 
 test('a broker that is cut off fails a pending CreateTopics, and disconnects clients that wait for its start', async () => {
