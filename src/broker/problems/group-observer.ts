@@ -1,6 +1,7 @@
 /** Asks of each running group whether records wait that it should get, and does not. `group-stalls.ts` names the causes. */
 import type { RequestContext } from '../../handlers/handler';
 import type { ClientActivity } from '../../telemetry/client-activity';
+import { enforcesPollInterval } from '../../telemetry/client-software';
 import type { ProblemClient } from '../../telemetry/problem';
 import { allConnections, clientOf, isOwnClient } from './clients';
 import type { Reader } from './evidence';
@@ -46,8 +47,6 @@ const CLIENTS_MAX = 20;
 const MEMBERS_PER_CONNECTION_MAX = 50;
 /** Longer than most slow handlers take. After that, a group that is still stuck needs another explanation. */
 const OVERRUN_MS = 900_000;
-/** The names in ApiVersions of the libraries that enforce max.poll.interval.ms. KafkaJS and the Go clients do not. */
-const POLLED_LIBRARIES = /^(?:apache-kafka-java|librdkafka|confluent-kafka|kafka-python|aiokafka)/;
 
 export class GroupObserver implements Observer {
   /** By the member ids that a connection has used. */
@@ -139,7 +138,7 @@ export class GroupObserver implements Observer {
       for (const [memberId, { groupId, pollIntervalMs }] of this.#members.get(activity) ?? []) {
         const members = groups.get(groupId) ?? new Map<string, MemberConnection>();
         if (members.get(memberId)?.isOpen) continue;
-        const leavesUnlessPolled = POLLED_LIBRARIES.test(software?.name ?? '');
+        const leavesUnlessPolled = enforcesPollInterval(software?.name);
         const isOpen = activity.endedMs === null && clients.open.has(activity);
         groups.set(
           groupId,

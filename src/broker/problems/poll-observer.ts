@@ -3,6 +3,7 @@
 import type { ConsumerGroupHeartbeatRequest, JoinGroupRequest, LeaveGroupRequest } from '../../../protocol';
 import type { RequestContext } from '../../handlers/handler';
 import type { ClientActivity } from '../../telemetry/client-activity';
+import { enforcesPollInterval } from '../../telemetry/client-software';
 import type { ProblemClient } from '../../telemetry/problem';
 import { clientOf, isOwnClient } from './clients';
 import type { GroupObserver } from './group-observer';
@@ -25,7 +26,7 @@ const REJOIN_MS = 1_000;
 const INTERVAL_SHARE_MIN = 0.9;
 
 export class PollObserver implements Observer {
-  /** Clients send max.poll.interval.ms as their rebalance timeout. */
+  /** The connections of libraries that enforce max.poll.interval.ms. */
   readonly #joins = new WeakMap<ClientActivity, { readonly intervalMs: number; readonly atMs: number }>();
   readonly #departures = new Map<ClientActivity, Departure>();
 
@@ -68,6 +69,7 @@ export class PollObserver implements Observer {
 
   #noteJoin(intervalMs: number, { broker, connection }: RequestContext): void {
     const [activity, atMs] = [connection.activity!, broker.host.monotonic.nowMs()];
+    if (!enforcesPollInterval(broker.counters.clients.open.get(activity)?.software?.name)) return;
     this.#joins.set(activity, { intervalMs, atMs });
     if (atMs - (this.#departures.get(activity)?.atMs ?? 0) < REJOIN_MS) this.#departures.delete(activity);
   }

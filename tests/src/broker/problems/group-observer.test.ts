@@ -407,17 +407,22 @@ test.each([
     null,
   ],
   ['unsubscribes', { reason: 'the consumer unsubscribed from all topics' }, null],
+  ['stays connected with librdkafka', { library: 'confluent-kafka-python' }, 'warning'],
+  ['stays connected with a library that has no poll interval', { library: 'sarama' }, null],
 ] as [
   string,
-  { reason?: string; afterMs?: number; isDone?: true; next?: (member: Member) => unknown },
+  { reason?: string; afterMs?: number; isDone?: true; library?: string; next?: (member: Member) => unknown },
   string,
-][])('a consumer leaves its group and %s', async (_, { afterMs = 5_000, isDone, next, reason }, severity) => {
-  const member = await connect(['t'], 5_000);
-  await settle([member], [['t']]);
-  if (isDone) await commit(member, 5);
-  await pass(afterMs);
-  await leave(member, reason);
-  next?.(member);
-  await pass(5_000);
-  expect(found()).toEqual(severity === null ? [] : [`${severity} poll-interval-exceeded`]);
-});
+][])(
+  'a consumer leaves its group and %s',
+  async (_, { afterMs = 5_000, isDone, library, next, reason }, severity) => {
+    const member = await connect(['t'], 5_000, 'g', library);
+    await settle([member], [['t']]);
+    if (isDone) await commit(member, 5);
+    await pass(afterMs);
+    await leave(member, reason);
+    next?.(member);
+    await pass(5_000);
+    expect(found()).toEqual(severity === null ? [] : [`${severity} poll-interval-exceeded`]);
+  },
+);
