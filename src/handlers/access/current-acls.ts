@@ -16,7 +16,7 @@ const CATCH_UP_TIMEOUT_MS = 30_000;
  * revoked, and a topic that was created a moment ago would be reported as missing (`checkedIdOf`).
  *
  * @param mayChange  Whether the present ACLs allow any part of the request. A client that would be denied does not wait.
- * @param isRedirected  All clients repeat this API at another broker after NOT_CONTROLLER, so an outdated one does not wait.
+ * @param isRedirected  An outdated broker that does not reach the controller returns NOT_CONTROLLER, as the API's handler would.
  */
 export const withCurrentAcls =
   <Request>(
@@ -28,12 +28,11 @@ export const withCurrentAcls =
     handle(request, context) {
       const { broker, permissions } = context;
       if (permissions === everyRight || !mayChange(request, context)) return handler.handle(request, context);
-      const sendsAway = (): boolean => isRedirected && broker.fitness.isOutdated;
       const refuse = (): Handled<unknown> => {
-        const errorCode = sendsAway() ? ErrorCode.NOT_CONTROLLER : ErrorCode.REQUEST_TIMED_OUT;
+        const errorCode =
+          isRedirected && broker.fitness.isOutdated ? ErrorCode.NOT_CONTROLLER : ErrorCode.REQUEST_TIMED_OUT;
         return { response: handler.errorResponse(request, errorCode, context) };
       };
-      if (sendsAway()) return refuse();
       const { timeoutMs = 0 } = request as { readonly timeoutMs?: number };
       const arriveAgain = (isCurrent: boolean): Handled<unknown> =>
         isCurrent ? handler.handle(request, arrivingNow(context)) : refuse();

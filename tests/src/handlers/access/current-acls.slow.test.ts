@@ -80,6 +80,22 @@ async function setAt(
   return errorName(responses[0]!.errorCode);
 }
 
+const creationOf = (name: string) => ({
+  topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
+  timeoutMs: 30_000,
+});
+
+async function createAt(cluster: MovingCluster, nodeId: number, name: string): Promise<string> {
+  const { topics } = await cluster.request(
+    nodeId,
+    CreateTopicsRequest,
+    CreateTopicsResponse,
+    7,
+    creationOf(name),
+  );
+  return errorName(topics[0]!.errorCode);
+}
+
 describe.each([false, true])(
   'a right that is revoked while a broker is cut off (it knows: %s)',
   (isKnown) => {
@@ -112,11 +128,7 @@ test('a right that is revoked during a short cut creates no topic', async () => 
   ];
   expect(await allowAt(cluster, 1, remaining)).toBe('NONE');
   cluster.node(1).machine.host.monotonic.after(200, () => cluster.world.network.heal());
-  const { topics } = await cluster.request(3, CreateTopicsRequest, CreateTopicsResponse, 7, {
-    topics: [{ name: 'new', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
-    timeoutMs: 30_000,
-  });
-  expect(errorName(topics[0]!.errorCode)).toBe('TOPIC_AUTHORIZATION_FAILED');
+  expect(await createAt(cluster, 3, 'new')).toBe('TOPIC_AUTHORIZATION_FAILED');
 });
 
 test('a right that is revoked while a broker is cut off creates no token for another owner', async () => {
@@ -137,6 +149,20 @@ test('a right that is revoked while a broker is cut off creates no token for ano
   expect(await allowAt(cluster, 1, [[carol, 'User:other', ALL]])).toBe('NONE');
   cluster.node(1).machine.host.monotonic.after(200, () => cluster.world.network.heal());
   expect(await createForCarol()).toBe('DELEGATION_TOKEN_AUTHORIZATION_FAILED');
+});
+
+test('a broker with a full disk creates topics while other changes are on their way to it', async () => {
+  const cluster = await start();
+  const { disk } = cluster.node(3).machine;
+  disk.faults.spaceSizeBytes = disk.usedSizeBytes() + 1;
+  await cluster.write('second');
+  await cluster.eventually(() => cluster.broker(3).services.fitness.shouldBeAvoided);
+  const client = await MemoryClient.connect(cluster.world, 9092, '10.0.0.1');
+  const names = Array.from({ length: 200 }, (_, at) => `other-${at}`);
+  for (const name of names) client.send(CreateTopicsRequest, 7, creationOf(name));
+  const errors: string[] = [];
+  for (let at = 0; at < 20; at++) errors.push(await createAt(cluster, 3, `new-${at}`));
+  expect(errors).toEqual(Array(20).fill('NONE'));
 });
 
 test('a broker with ACLs that is cut off still changes its log level', async () => {
