@@ -5,6 +5,7 @@ test.each([
   ['confluent-kafka-dotnet', true, false],
   ['rust-rdkafka', true, false],
   ['rdkafka-ruby', true, false],
+  ['karafka', true, false],
   ['apache-kafka-java', false, true],
   ['kafka-python', false, true],
   ['kgo', false, false],
