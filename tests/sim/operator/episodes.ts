@@ -171,8 +171,8 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     if (!survivor || !back || !away || !heir) return;
     const name = await remedies.createTopic([survivor, back, away]);
     await remedies.settle('a new topic');
-    // An empty node finds the cluster through the configured voters.
-    if (this.#isOnlyVoter(away)) return;
+    // An empty node finds the cluster only through its configured voters or bootstrap server.
+    if ((remedies.layout.staticVoters ?? [1]).join() === String(away.nodeId)) return;
     await remedies.recover([back, away], null, [back]);
     const isRepaired = await scene.until(async () => {
       const topic = remedies.topics.find((one) => one.name === name);

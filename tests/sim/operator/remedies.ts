@@ -26,7 +26,7 @@ export class Remedies {
     readonly scene: Scene,
     readonly nodes: readonly SimulatedNode[],
     private readonly records: Records,
-    private readonly layout: Layout,
+    readonly layout: Layout,
   ) {}
 
   get brokers(): readonly SimulatedNode[] {
