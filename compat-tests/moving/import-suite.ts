@@ -9,7 +9,14 @@ import { waitUntil } from '../../tests/support/wait';
 import { fetchJars } from '../jvm';
 import { runOk } from '../process';
 import type { Suite } from '../suite';
-import { compileJava, type KafkaRelease, RealKafka, runSteps, whilePyralogRuns } from './real-kafka';
+import {
+  compileJava,
+  type KafkaRelease,
+  RealKafka,
+  runSteps,
+  startArguments,
+  whilePyralogRuns,
+} from './real-kafka';
 
 const CASE_WITHIN_MS = 600_000;
 const KILL_ATTEMPTS_MAX = 10;
@@ -100,10 +107,9 @@ export const checksums = (directory: string): readonly string[] =>
 /** Starts Pyralog, and kills it when its import has begun this many logs. */
 async function killDuringImport(directory: string, logCount: number): Promise<void> {
   const logs = join(`${importedStore(directory)}.unfinished`, 'logs');
-  const args = ['--host', '127.0.0.1', '--port', '0', '--admin-port', '-1', '--data-dir', directory];
   // The import takes milliseconds, so on a busy machine it may end before the kill.
   for (let attempt = 0; attempt < KILL_ATTEMPTS_MAX; attempt++) {
-    const broker = new BrokerProcess({ args });
+    const broker = new BrokerProcess({ args: startArguments(directory) });
     const isDue = (): boolean => existsSync(importedStore(directory)) || readdirSync(logs).length >= logCount;
     await waitUntil('the import to write', isDue, { intervalMs: 0, state: () => broker.describe() });
     await broker.kill();

@@ -157,15 +157,22 @@ export class RealKafka {
   }
 }
 
+/** The arguments that start Pyralog on one of Kafka's directories, whose ACLs need an authorizer. */
+export const startArguments = (directory: string, port = 0): string[] => [
+  ...['--host', '127.0.0.1', '--port', String(port), '--admin-port', '-1', '--data-dir', directory],
+  ...AUTHORIZER.flatMap((setting) => ['--override', setting]),
+];
+
 /** Runs Pyralog on a directory for the time of `use`. */
 export async function whilePyralogRuns<T>(
   directory: string,
   use: (broker: BrokerProcess) => Promise<T>,
   port = 0,
 ): Promise<T> {
-  const settings = AUTHORIZER.flatMap((setting) => ['--override', setting]);
-  const args = ['--host', '127.0.0.1', '--port', String(port), '--admin-port', '-1', '--data-dir', directory];
-  const broker = await startBrokerProcess({ args: [...args, ...settings], timeoutMs: JAVA_WITHIN_MS });
+  const broker = await startBrokerProcess({
+    args: startArguments(directory, port),
+    timeoutMs: JAVA_WITHIN_MS,
+  });
   try {
     return await use(broker);
   } finally {
