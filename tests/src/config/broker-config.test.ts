@@ -147,6 +147,9 @@ test.each(['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.Simpl
   },
 );
 
+/** `differences.md` lists these. */
+const ownDefaults: Readonly<Record<string, string>> = { 'default.replication.factor': '3' };
+
 testOracle('the table has every broker key of Kafka with its type and default', () => {
   const info = JSON.parse(readOracle('broker-configs.json')) as {
     name: string;
@@ -158,7 +161,13 @@ testOracle('the table has every broker key of Kafka with its type and default', 
   expect(
     brokerKeyRows.map(([name, type, value, rule, mode]) => [name, type, value, ruleText(rule), mode]),
   ).toEqual(
-    info.map((fact) => [fact.name, fact.type, fact.default, fact.validValues ?? '', fact.updateMode]),
+    info.map((fact) => [
+      fact.name,
+      fact.type,
+      ownDefaults[fact.name] ?? fact.default,
+      fact.validValues ?? '',
+      fact.updateMode,
+    ]),
   );
 });
 
