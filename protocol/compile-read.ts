@@ -59,7 +59,7 @@ function refuse(context: Context, condition: string, at: string, reason: string)
 function readStruct(context: Context, layout: StructLayout): string {
   const { source, checks } = context;
   const values = new Map<string, string>();
-  for (let i = 0; i < layout.plain.length; ) {
+  for (let i = 0; i < layout.plain.length;) {
     const run = checks ? [] : fixedRun(layout.plain, i);
     if (run.length > 0) {
       readFixedRun(context, run, values);

@@ -29,15 +29,7 @@ interface Typed<Value, Input> {
 }
 
 export type FixedKind =
-  | 'int8'
-  | 'int16'
-  | 'uint16'
-  | 'int32'
-  | 'uint32'
-  | 'int64'
-  | 'float64'
-  | 'bool'
-  | 'uuid';
+  'int8' | 'int16' | 'uint16' | 'int32' | 'uint32' | 'int64' | 'float64' | 'bool' | 'uuid';
 export type VariableKind = 'uvarint' | 'varint' | 'varlong' | 'string' | 'bytes' | 'records';
 
 /** A type as data. `Value` is what decoding returns, `Input` what encoding accepts (wider or equal). */

@@ -226,11 +226,7 @@ export interface NodeHost<E extends Entry> {
 
 export type ProposalRejection = 'not-leader' | 'leadership-transfer' | 'uncommitted-limit';
 export type MembershipRejection =
-  | 'not-leader'
-  | 'leadership-transfer'
-  | 'change-in-progress'
-  | 'term-not-committed'
-  | 'invalid';
+  'not-leader' | 'leadership-transfer' | 'change-in-progress' | 'term-not-committed' | 'invalid';
 
 /** The position of an entry in a group's log. */
 export interface LogPosition {

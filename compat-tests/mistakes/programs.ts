@@ -27,14 +27,7 @@ import { sourceFolder } from '../suite';
 
 export type Library = 'java' | 'librdkafka' | 'kafkajs' | 'franz-go';
 export type Action =
-  | 'produce'
-  | 'transact'
-  | 'consume'
-  | 'seek'
-  | 'commit'
-  | 'create'
-  | 'resize'
-  | 'delete-group';
+  'produce' | 'transact' | 'consume' | 'seek' | 'commit' | 'create' | 'resize' | 'delete-group';
 export type Fields = Readonly<Record<string, string | number | boolean>>;
 
 const source = (file: string): string => join(sourceFolder('mistakes'), file);

@@ -42,10 +42,7 @@ export type CodecTask =
  * changed that, or else the rebuilt batch.
  */
 type ThreadResult =
-  | number
-  | RefusedBatch
-  | (Omit<ValidBatch, 'batch'> & { readonly batch: Uint8Array })
-  | null;
+  number | RefusedBatch | (Omit<ValidBatch, 'batch'> & { readonly batch: Uint8Array }) | null;
 
 /** Has one of its fields. */
 export interface CodecResponse {

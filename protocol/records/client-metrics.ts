@@ -120,12 +120,12 @@ export function* decodeClientMetrics(
   bytes: Buffer,
   isWanted: (name: string) => boolean = () => true,
 ): Generator<ClientMetric> {
-  for (const resources = new Fields(bytes, 0, bytes.length); resources.find(1); ) {
+  for (const resources = new Fields(bytes, 0, bytes.length); resources.find(1);) {
     const common = new Map<string, string>();
-    for (const resource = resources.message(); resource.find(1); )
+    for (const resource = resources.message(); resource.find(1);)
       addAttributes(common, resource.message(), 1);
-    for (const scopes = resources.message(); scopes.find(2); ) {
-      for (const metrics = scopes.message(); metrics.find(2); ) {
+    for (const scopes = resources.message(); scopes.find(2);) {
+      for (const metrics = scopes.message(); metrics.find(2);) {
         const names = metrics.message();
         if (!names.find(1)) continue;
         const name = names.text();
@@ -144,9 +144,9 @@ function* pointsOf(
     const kind = metric.is(5) ? 'gauge' : metric.is(7) ? 'sum' : null;
     if (kind === null) continue;
     let isDelta = false;
-    for (const data = metric.message(); kind === 'sum' && data.next(); )
+    for (const data = metric.message(); kind === 'sum' && data.next();)
       if (data.is(2, Wire.varint)) isDelta = Number(data.integer()) === DELTA;
-    for (const points = metric.message(); points.find(1); ) {
+    for (const points = metric.message(); points.find(1);) {
       const attributes = new Map(common);
       addAttributes(attributes, points.message(), 7);
       yield { name, kind, isDelta, value: numberIn(points.message()), attributes };
@@ -166,7 +166,7 @@ function addAttributes(attributes: Map<string, string>, message: Fields, number:
   while (message.find(number)) {
     let key = '';
     let value = '';
-    for (const pair = message.message(); pair.next(); ) {
+    for (const pair = message.message(); pair.next();) {
       if (pair.is(1)) key = pair.text();
       else if (pair.is(2)) value = textOf(pair.message());
     }

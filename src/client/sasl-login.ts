@@ -28,7 +28,7 @@ export async function logIn(connection: ClientConnection, login: SaslLogin, nonc
     );
   try {
     const { answer, first } = clientExchange(login, nonce);
-    for (let authBytes: Buffer | null = first; authBytes !== null; ) {
+    for (let authBytes: Buffer | null = first; authBytes !== null;) {
       const response = await connection.send(authenticate, { authBytes });
       if (response.errorCode !== ErrorCode.NONE)
         throw refused(response.errorMessage ?? 'Authentication failed');

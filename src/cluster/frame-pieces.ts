@@ -27,7 +27,7 @@ export class FramePieces {
     if (isFirst && lane < LANE_COUNT) this.#readers.set(lane, new LinkReader(this.#frameSizeBytesMax));
     const reader = this.#readers.get(lane);
     if (reader === undefined) throw new LinkFormatError(`a piece in lane ${lane}, where no frame has begun`);
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const sizeBytes = bytes.copy(reader.readBuffer(), 0, at);
       at += sizeBytes;
       reader.advance(sizeBytes);

@@ -2,15 +2,7 @@
 import { choiceOf, exceededBound, type Rule } from './rules';
 
 export type ConfigType =
-  | 'BOOLEAN'
-  | 'STRING'
-  | 'INT'
-  | 'SHORT'
-  | 'LONG'
-  | 'DOUBLE'
-  | 'LIST'
-  | 'CLASS'
-  | 'PASSWORD';
+  'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUBLE' | 'LIST' | 'CLASS' | 'PASSWORD';
 
 export type UpdateMode = 'read-only' | 'cluster-wide' | 'per-broker';
 

@@ -30,15 +30,7 @@ export interface MemoryTimes {
 
 /** What a request holds. Each part keeps its largest size until it is released. */
 export type Part =
-  | 'body'
-  | 'members'
-  | 'values'
-  | 'records'
-  | 'fetch'
-  | 'batch'
-  | 'held'
-  | 'text'
-  | 'listing';
+  'body' | 'members' | 'values' | 'records' | 'fetch' | 'batch' | 'held' | 'text' | 'listing';
 
 /** What a request may list. Its size follows the stored state, not the request. */
 export type Listing = 'groups' | 'topics' | 'acls' | 'subjects' | 'metrics';

@@ -165,7 +165,7 @@ class RunWriter {
     const isRelative = magic === 1 && this.#codec !== CompressionCode.none;
     let baseOffset = 0;
     let maxTimestamp = -1;
-    for (let at = 0; at < sizeBytes && cursor.next(); ) {
+    for (let at = 0; at < sizeBytes && cursor.next();) {
       if (this.isStepOver(cursor.endAt - cursor.startAt)) yield;
       const { offset, timestamp } = cursor;
       if (offset < this.#firstOffset) continue;
@@ -185,7 +185,7 @@ class RunWriter {
   *#measure(): Generator<Step, { lastOffset: number; recordCount: number; sizeBytes: number }> {
     const scout = this.#scout;
     const run = { lastOffset: -1, recordCount: 0, sizeBytes: 0 };
-    for (let readBytes = 0; readBytes < RUN_SIZE_BYTES && scout.next(); ) {
+    for (let readBytes = 0; readBytes < RUN_SIZE_BYTES && scout.next();) {
       if (this.isStepOver(0)) yield;
       if (scout.offset < this.#firstOffset) continue;
       readBytes += scout.endAt - scout.startAt;

@@ -90,7 +90,7 @@ function* convert(
   const records = new Records(wrapper === null ? Buffer.allocUnsafeSlow(plain.length) : plain);
   const cursor = new MessageCursor(plain);
   let lastOffset = 0;
-  for (let spentBytes = 0; cursor.next(); ) {
+  for (let spentBytes = 0; cursor.next();) {
     if (wrapper === null) checkSize('a message', cursor.sizeBytes, config);
     else if (cursor.sizeBytes > config.decompressedSizeBytesMax)
       throw invalid(

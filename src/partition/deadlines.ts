@@ -98,7 +98,7 @@ export class DeadlineWheel {
     const passed: Deadline[] = [];
     const last = Math.min(nowTick, this.#tick + SLOT_MASK);
     for (let tick = this.#tick; tick <= last; tick++) {
-      for (let deadline: Deadline | null = this.#slots[tick & SLOT_MASK]!; deadline !== null; ) {
+      for (let deadline: Deadline | null = this.#slots[tick & SLOT_MASK]!; deadline !== null;) {
         const next: Deadline | null = deadline.next;
         if (deadline.dueTick <= nowTick) {
           this.#unlink(deadline);

@@ -87,7 +87,7 @@ const pipelinedUsOf = ({ recentUs }: TurnTaker): number =>
 /** Among equals, the new connection starts last. */
 function enqueue(queue: TurnTaker[], taker: TurnTaker, order: Order): void {
   let low = 0;
-  for (let high = queue.length; low < high; ) {
+  for (let high = queue.length; low < high;) {
     const middle = (low + high) >> 1;
     if (order(queue[middle]!, taker) < 0) low = middle + 1;
     else high = middle;

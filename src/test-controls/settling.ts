@@ -77,7 +77,7 @@ export class Settling {
   async still(): Promise<void> {
     const { monotonic } = this.context.host();
     const latestMs = monotonic.nowMs() + BUSY_MS_MAX;
-    for (let stillTurns = 0; stillTurns < STILL_TURNS && monotonic.nowMs() < latestMs; ) {
+    for (let stillTurns = 0; stillTurns < STILL_TURNS && monotonic.nowMs() < latestMs;) {
       await this.#turn();
       stillTurns = this.#isBusy ? 0 : stillTurns + 1;
     }

@@ -258,7 +258,7 @@ export function jsonBytesOf(node: JsonNode): Buffer {
   const parser = new JsonParser(source, true);
   let length = 0;
   let hasComma = false;
-  for (parser.at = start; parser.at < end; ) {
+  for (parser.at = start; parser.at < end;) {
     const byte = parser.peek()!;
     const from = parser.at;
     if (byte === QUOTE) parser.value();
@@ -278,7 +278,7 @@ export function stringBytesOf({ end, isVerbatim, source, start }: JsonNode): Buf
   const target = Buffer.allocUnsafe(bytes.length);
   const unitAt = (at: number): number => Number.parseInt(bytes.toString('latin1', at + 2, at + 6), 16);
   let length = 0;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     if (bytes[at] !== BACKSLASH) {
       target[length++] = bytes[at++]!;
     } else if (bytes[at + 1] !== LETTER_U) {

@@ -47,7 +47,7 @@ class MemoryImage {
   /** Whether there is enough space for this write. */
   fits(position: number, sizeBytes: number): boolean {
     let added = 0;
-    for (let at = position; at < position + sizeBytes; ) {
+    for (let at = position; at < position + sizeBytes;) {
       const number = Math.floor(at / PAGE_SIZE_BYTES);
       const end = Math.min(position + sizeBytes, (number + 1) * PAGE_SIZE_BYTES);
       const has = this.pages[number]?.length ?? 0;

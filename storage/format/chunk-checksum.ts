@@ -43,7 +43,7 @@ export class ChunkChecksum {
     const runs = new Map<Chunk, Run>();
     const scratch = Buffer.allocUnsafe(RUN_SIZE_BYTES);
     let checksum = 0;
-    for (let at = 0; at < chunks.length; ) {
+    for (let at = 0; at < chunks.length;) {
       const run = this.#runAt(chunks, at, scratch);
       runs.set(chunks[at]!, run);
       checksum = multiply(run.shift, checksum) ^ run.checksum;

@@ -168,7 +168,7 @@ export function quarantineError(log: Log, offset: number, endOffset: number): Er
  */
 function bypassedRun(log: Log, first: TailEntry, sizeBytesMax: number): readonly TailEntry[] {
   const run = [first];
-  for (let end = first.position + first.length; run.length < ENTRIES_SLOTS; ) {
+  for (let end = first.position + first.length; run.length < ENTRIES_SLOTS;) {
     const next = log.tailAt(first.index + run.length);
     if (next?.isInFileOnly !== true || next.segment !== first.segment || next.position !== end) break;
     end += next.length;

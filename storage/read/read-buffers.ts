@@ -98,7 +98,7 @@ export class ReadBuffers {
   }
 
   #shrink(): void {
-    for (let size = READ_BUFFER_SIZE_BYTES_MAX; this.#keptSizeBytes > this.#roomSizeBytes; ) {
+    for (let size = READ_BUFFER_SIZE_BYTES_MAX; this.#keptSizeBytes > this.#roomSizeBytes;) {
       const buffer = this.#free.get(size)?.pop();
       if (buffer === undefined) size /= 2;
       else {

@@ -200,7 +200,7 @@ async function compact(port: number): Promise<void> {
   }
   await write([COMPACTED_KEYS], Date.now());
   const endMs = performance.now() + COMPACTION_MS_MAX;
-  for (let count = 0; count !== COMPACTED_KEYS + 1; ) {
+  for (let count = 0; count !== COMPACTED_KEYS + 1;) {
     if (performance.now() > endMs)
       throw new Error(`${count} records are left after ${COMPACTION_MS_MAX} ms.`);
     count = 0;

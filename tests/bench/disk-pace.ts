@@ -22,7 +22,7 @@ export function paceDisk(file: string, recordsPerS: number, seconds: number): Fi
     const startMs = performance.now();
     const dueMs = (record: number): number => startMs + (record / recordsPerS) * 1000;
     const waitsMs: number[] = [];
-    for (let record = 0, block = 0; record < total; ) {
+    for (let record = 0, block = 0; record < total;) {
       const waitMs = dueMs(record) - performance.now();
       if (waitMs > 0) Atomics.wait(sleeper, 0, 0, waitMs);
       const dueCount = Math.floor(((performance.now() - startMs) / 1000) * recordsPerS) + 1 - record;

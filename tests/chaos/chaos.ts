@@ -176,7 +176,7 @@ class Chaos implements Scene {
   async #faults(ledger: Ledger): Promise<void> {
     const endMs = performance.now() + 1000 * this.#options.seconds;
     const kinds = this.#options.nodes > 3 ? { ...faults, ...changes } : faults;
-    for (let left: string[] = []; performance.now() < endMs; ) {
+    for (let left: string[] = []; performance.now() < endMs;) {
       if (left.length === 0) left = Object.keys(kinds);
       const [name] = left.splice(this.random.below(left.length), 1);
       await delay(500 + this.random.below(2_000));

@@ -238,7 +238,7 @@ class LastingChaos {
 
   async #watch(partition: number): Promise<void> {
     const { acknowledged } = this.#ledger;
-    for (let sinceMs = performance.now(); !this.#isOver; ) {
+    for (let sinceMs = performance.now(); !this.#isOver;) {
       const before = acknowledged[partition];
       await delay(POLL_MS);
       this.#gapMsMax = Math.max(this.#gapMsMax, performance.now() - sinceMs);

@@ -35,7 +35,7 @@ export interface PowerCut {
 function readNotes(path: string): Note[] {
   const bytes = readFileSync(path);
   const notes: Note[] = [];
-  for (let at = 0; at + HEAD_SIZE_BYTES <= bytes.length; ) {
+  for (let at = 0; at + HEAD_SIZE_BYTES <= bytes.length;) {
     const payloadSizeBytes = bytes.readUInt32LE(at + 4);
     const payload = bytes.subarray(at + HEAD_SIZE_BYTES, at + HEAD_SIZE_BYTES + payloadSizeBytes);
     const [inode, position, sizeBytes, value] = [8, 16, 24, 32].map((field) =>

@@ -290,7 +290,7 @@ function withAbortedAmongSent(partition: object): object {
 /** The offset after the last whole batch; 0 without one. */
 function endOffsetOf(records: Buffer): number {
   let endOffset = 0;
-  for (let at = 0; records.length - at >= HEADER_SIZE_BYTES; ) {
+  for (let at = 0; records.length - at >= HEADER_SIZE_BYTES;) {
     const end = batchEnd(records, at);
     if (end <= at || end > records.length) break;
     endOffset = nextOffsetOf(records, at);

@@ -98,7 +98,7 @@ export const readStream: Read = (bytes, chance) => {
   const wanted = framesOf(bytes);
   let frames = 0;
   let error: FrameSizeError | null = null;
-  for (let at = 0; at < bytes.length && error === null; ) {
+  for (let at = 0; at < bytes.length && error === null;) {
     const into = reader.readBuffer();
     const taken = Math.min(
       into.length,
@@ -135,7 +135,7 @@ export const readStream: Read = (bytes, chance) => {
 
 function framesOf(bytes: Buffer): { frames: Buffer[]; isRefused: boolean } {
   const frames: Buffer[] = [];
-  for (let at = 0; bytes.length - at >= 4; ) {
+  for (let at = 0; bytes.length - at >= 4;) {
     const size = bytes.readInt32BE(at);
     if (size < 0 || size > FRAME_SIZE_BYTES_MAX) return { frames, isRefused: true };
     if (bytes.length - at - 4 < size) break;

@@ -195,7 +195,7 @@ export async function runUnauthenticated(
       for (const frame of framesOf(random, others)) {
         if (outsider.isClosed || random.chance(0.05)) break;
         frames++;
-        for (let at = 0; at < frame.length && !outsider.isClosed; ) {
+        for (let at = 0; at < frame.length && !outsider.isClosed;) {
           const piece = frame.subarray(at, at + 1 + random.below(random.chance(0.5) ? 20 : 100_000));
           if (outsider.send(piece) < piece.length) break;
           at += piece.length;

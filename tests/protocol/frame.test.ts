@@ -32,7 +32,7 @@ function feed(reader: FrameReader, bytes: Buffer, sizeBytes = bytes.length): num
 
 function feedAll(reader: FrameReader, bytes: Buffer): Frame[] {
   const frames: Frame[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     at += feed(reader, bytes.subarray(at));
     for (let frame = reader.next(); frame !== null; frame = reader.next()) frames.push(frame);
   }

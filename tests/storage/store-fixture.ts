@@ -246,7 +246,7 @@ export function entriesOf(
   sizeBytesMax = 1 << 20,
 ): LogEntry[] {
   const all: LogEntry[] = [];
-  for (let next = fromIndex; next <= log.lastIndex; ) {
+  for (let next = fromIndex; next <= log.lastIndex;) {
     const before = all.length;
     log.readEntries(next, sizeBytesMax, (error, entries) => {
       if (error !== null) throw error;

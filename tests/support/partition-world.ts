@@ -169,7 +169,7 @@ export class PartitionWorld extends PartitionClient {
   /** All readable records from `offset` on, from as many fetches as necessary. */
   records(partition: PartitionReplica, offset = 0): string {
     const words: string[] = [];
-    for (let next = offset; next < partition.highWatermark; ) {
+    for (let next = offset; next < partition.highWatermark;) {
       const outcome = this.fetch(partition, next);
       const last = outcome.buffers[outcome.buffers.length - 1];
       assert(last !== undefined, `nothing to read at ${next}: ${errorName(outcome.errorCode)}`);

@@ -57,7 +57,7 @@ export function committedOffsets(
 ): number[] {
   const offsets: number[] = [];
   const request = { isolation: 'read_committed', readsFollowers: true, sizeBytesMax } as const;
-  for (let next = replica.startOffset; next >= 0 && next < replica.lastStableOffset; ) {
+  for (let next = replica.startOffset; next >= 0 && next < replica.lastStableOffset;) {
     const outcome = client.fetch(replica, next, request);
     assert.equal(outcome.errorCode, ErrorCode.NONE);
     next = new CommittedReader(({ offset }, isCommitted) => isCommitted && offsets.push(offset)).take(

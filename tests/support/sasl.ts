@@ -44,7 +44,7 @@ export async function logIn(
   const shaken = await exchange(world, client, handshakeApi, 1, { mechanism });
   if (shaken?.errorCode !== 0) return null;
   const { answer, first } = clientExchange(login, 'nonce-of-the-test');
-  for (let authBytes: Buffer | null = first; ; ) {
+  for (let authBytes: Buffer | null = first; ;) {
     const responded = await exchange(world, client, authenticateApi, version, { authBytes });
     if (responded === null || responded.errorCode !== 0) return responded;
     authBytes = answer(responded.authBytes);

@@ -69,7 +69,7 @@ const DAMAGED = -1;
  */
 function decodedSize(bytes: Buffer, start: number, end: number, isProduced: boolean): number {
   let sizeBytes = 0;
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const token = bytes[at++]!;
     let length = token >>> 4;
     if (length === 15) {
@@ -108,7 +108,7 @@ function decodeBlock(from: Buffer, start: number, end: number, into: Buffer): bo
       at += length;
       out += length;
     } else {
-      for (const stop = at + length; at < stop; ) into[out++] = from[at++]!;
+      for (const stop = at + length; at < stop;) into[out++] = from[at++]!;
     }
     if (at === end) return out === limit;
 
@@ -127,7 +127,7 @@ function decodeBlock(from: Buffer, start: number, end: number, into: Buffer): bo
       into.fill(into[out - 1]!, out, out + match);
       out += match;
     } else {
-      for (let source = out - distance, stop = out + match; out < stop; ) into[out++] = into[source++]!;
+      for (let source = out - distance, stop = out + match; out < stop;) into[out++] = into[source++]!;
     }
   }
   return false;
@@ -236,7 +236,7 @@ export function decompressLz4(bytes: Buffer, sizeBytesMax: number, isProduced = 
   const frame = readHeader(bytes);
   const blocks: Block[] = [];
   let used = 0;
-  for (let at = frame.blocksAt; ; ) {
+  for (let at = frame.blocksAt; ;) {
     const end = blockEnd(bytes, frame, at);
     if (end === 0) {
       const [first] = blocks;
@@ -271,7 +271,7 @@ export function decompressLz4(bytes: Buffer, sizeBytesMax: number, isProduced = 
 export function decodeLz4With({ lz4, memory }: BlockDecoder, bytes: Buffer, limit: number): number {
   const frame = readHeader(bytes);
   let out = bytes.length;
-  for (let at = frame.blocksAt, wasEmpty = false; out >= 0; ) {
+  for (let at = frame.blocksAt, wasEmpty = false; out >= 0;) {
     const end = blockEnd(bytes, frame, at);
     if (end === 0) break;
     const from = at + 4;

@@ -37,7 +37,7 @@ function copyBack(into: Buffer, out: number, distance: number, length: number): 
     return;
   }
   const stop = out + length;
-  for (let to = out, source = out - distance; to < stop; ) into[to++] = into[source++]!;
+  for (let to = out, source = out - distance; to < stop;) into[to++] = into[source++]!;
 }
 
 /** Decodes the block `bytes[from, end)` to `into`, which it must fill exactly. */
@@ -105,7 +105,7 @@ function blocksOf(bytes: Buffer, isStrict: boolean): Block[] | null {
   const end = bytes.length;
   if (!isMagic(bytes, 0)) return [{ from: 0, end, sizeBytes: announcedSize(bytes, 0, end) }];
   const blocks: Block[] = [];
-  for (let at = HEADER.length; at + 4 <= bytes.length; ) {
+  for (let at = HEADER.length; at + 4 <= bytes.length;) {
     // Concatenated streams repeat the header. Its first bytes cannot be a length.
     if (isMagic(bytes, at)) {
       const isDeep = at - (blocks.at(-1)?.end ?? 0) >= HEADERS_IN_A_ROW_MAX * HEADER.length;

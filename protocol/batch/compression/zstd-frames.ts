@@ -45,7 +45,7 @@ export function frameAt(bytes: Buffer, from: number): Frame | null {
     : windowSizeOf(bytes[from + 5]!);
   let isStreamable = windowSizeBytes <= WINDOW_SIZE_BYTES_MAX;
   let contentSizeBytesMax = 0;
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     if (at + BLOCK_HEADER_SIZE_BYTES > bytes.length) return null;
     const header = bytes.readUIntLE(at, BLOCK_HEADER_SIZE_BYTES);
     const type = (header >> 1) & 3;

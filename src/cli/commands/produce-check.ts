@@ -98,7 +98,7 @@ function survey(fd: number, delimiter: Buffer): Survey {
 }
 
 async function* readRange(fd: number, start: number, end: number): AsyncGenerator<Buffer> {
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const buffer = Buffer.allocUnsafe(Math.min(PIECE_SIZE_BYTES, end - at));
     const { bytesRead } = await readAt(fd, buffer, 0, buffer.length, at);
     if (bytesRead === 0) throw new ArgumentError('The input file became shorter while it was read');

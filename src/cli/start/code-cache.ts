@@ -34,7 +34,7 @@ function read(path: string, before = '', after = ''): Buffer<ArrayBuffer> {
     const bytes = Buffer.from(new ArrayBuffer(length, { maxByteLength: length }));
     bytes.write(before);
     // A read may return fewer bytes than the file has, especially on a network file system.
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       const count = readSync(fd, bytes, before.length + at, size - at, at);
       if (count === 0) throw new Error(`${path} was truncated while it was read`);
       at += count;

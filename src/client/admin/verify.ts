@@ -51,7 +51,7 @@ async function request<Name extends 'verify-topics' | 'verify-step'>(
 async function verifyRest(cluster: Cluster, verified: VerifiedPartition): Promise<void> {
   const { partition, topicId } = verified;
   const findings = new Map<string, VerifyFinding>();
-  for (let range = verified.rest; range !== null; ) {
+  for (let range = verified.rest; range !== null;) {
     const step: VerifyStep = await request(cluster, 'verify-step', { topicId, partition, ...range });
     for (const finding of step.findings)
       findings.set(`${finding.kind} ${finding.subject} ${finding.nodeIds}`, finding);

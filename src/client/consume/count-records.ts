@@ -23,7 +23,7 @@ export async function* recordOffsets(
   const failure = (reason: string) =>
     new ResponseError(ErrorCode.INVALID_REQUEST, partitionName(range), `cannot count records: ${reason}`);
   // A poll without progress may only have used up the previous response.
-  for (let idlePolls = 0; !reader.isAtEnd; ) {
+  for (let idlePolls = 0; !reader.isAtEnd;) {
     if (idlePolls === 3)
       throw reader.outage ?? failure(`a transaction is still open at offset ${position.offset}`);
     const before = position.offset;

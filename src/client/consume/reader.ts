@@ -157,7 +157,7 @@ export class Reader {
     const records: ReadRecord[] = [];
     const { codecs, limits = NO_LIMITS } = this.#options;
     const recordsMax = limits.pollRecordsMax ?? POLL_RECORDS_MAX;
-    for (let sizeBytes = 0; records.length < recordsMax && sizeBytes < POLL_SIZE_BYTES_MAX; ) {
+    for (let sizeBytes = 0; records.length < recordsMax && sizeBytes < POLL_SIZE_BYTES_MAX;) {
       const [fetched] = this.#fetched;
       if (fetched === undefined) break;
       try {

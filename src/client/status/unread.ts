@@ -88,7 +88,7 @@ export function firstRecordFinder(cluster: Cluster): FindFirst<FirstBatch> {
     const leaderId = topics.find(({ name }) => name === topic)?.partitions[partition]?.leaderId ?? -1;
     if (leaderId < 0) return null;
     const connection = await cluster.broker(leaderId);
-    for (let offset = startOffset, readBytes = 0; readBytes <= PARTITION_BUDGET_BYTES; ) {
+    for (let offset = startOffset, readBytes = 0; readBytes <= PARTITION_BUDGET_BYTES;) {
       const data = await fetchClassified(
         connection,
         { topic, partition, offset },

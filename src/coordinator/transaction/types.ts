@@ -18,12 +18,7 @@ import type { CommitsReport } from '../../telemetry/reports';
 
 /** As in the responses to DescribeTransactions and ListTransactions. */
 export type TransactionState =
-  | 'Empty'
-  | 'Ongoing'
-  | 'PrepareCommit'
-  | 'PrepareAbort'
-  | 'CompleteCommit'
-  | 'CompleteAbort';
+  'Empty' | 'Ongoing' | 'PrepareCommit' | 'PrepareAbort' | 'CompleteCommit' | 'CompleteAbort';
 
 export interface TopicPartition {
   readonly topic: string;

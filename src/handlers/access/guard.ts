@@ -13,9 +13,7 @@ export type Guard<Request = unknown, Response = unknown> = {
 
 /** The permission that a request requires; null if none. An error code rejects it whatever the client may do. */
 export type RequiredPermission =
-  | readonly [operation: number, resourceType: number, name: string]
-  | typeof ErrorCode.UNKNOWN_TOPIC_ID
-  | null;
+  readonly [operation: number, resourceType: number, name: string] | typeof ErrorCode.UNKNOWN_TOPIC_ID | null;
 
 /** Kafka's authorization error for each resource type. */
 const refusals: Readonly<Record<number, ErrorCode>> = {

@@ -7,7 +7,7 @@ export async function whenReleased<T>(
   operation: 'open' | 'rename' | 'remove',
   attempt: () => T | Promise<T>,
 ): Promise<T> {
-  for (let waitedMs = 0; ; ) {
+  for (let waitedMs = 0; ;) {
     try {
       return await attempt();
     } catch (error) {

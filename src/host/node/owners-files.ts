@@ -59,7 +59,7 @@ function readAtMost(path: string, sizeBytesMax: number): Buffer {
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const chunks: Buffer[] = [];
-    for (let sizeBytes = 0; sizeBytes <= sizeBytesMax; ) {
+    for (let sizeBytes = 0; sizeBytes <= sizeBytesMax;) {
       const chunk = Buffer.alloc(CHUNK_BYTES);
       const count = readSync(file, chunk);
       if (count === 0) return Buffer.concat(chunks);

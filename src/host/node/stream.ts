@@ -322,7 +322,7 @@ export class NodeStream implements Stream {
 /** Takes the next bytes of a write, up to the limit of a turn. */
 function takePiece(write: Unwritten): Uint8Array[] {
   const piece: Uint8Array[] = [];
-  for (let left = write.pieceSizeBytes; left > 0 && write.next < write.buffers.length; ) {
+  for (let left = write.pieceSizeBytes; left > 0 && write.next < write.buffers.length;) {
     const buffer = write.buffers[write.next]!;
     const part = buffer.subarray(write.skipped, write.skipped + left);
     piece.push(part);
@@ -336,7 +336,7 @@ function takePiece(write: Unwritten): Uint8Array[] {
 }
 
 function deliver(socket: Socket, handler: StreamHandler, chunk: Buffer): void {
-  for (let at = 0; at < chunk.length && !socket.destroyed; ) {
+  for (let at = 0; at < chunk.length && !socket.destroyed;) {
     const into = handler.readBuffer();
     const sizeBytes = Math.min(into.length, chunk.length - at);
     into.set(chunk.subarray(at, at + sizeBytes));

@@ -114,7 +114,7 @@ export class ElectionWaits implements Elections {
     for (const topic of wanted.topics) {
       let waitMs: number | undefined;
       for (const partition of partitionsOf(topic, wanted)) {
-        for (let sinceMs = this.#electsSinceMs(topic, partition); sinceMs !== undefined; ) {
+        for (let sinceMs = this.#electsSinceMs(topic, partition); sinceMs !== undefined;) {
           waitMs ??= this.#isIdle(topic) ? IDLE_ELECTION_WAIT_MS : ELECTION_WAIT_MS;
           if (this.#nowMs >= sinceMs + waitMs) break;
           yield sinceMs + waitMs;

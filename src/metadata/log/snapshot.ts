@@ -114,7 +114,7 @@ export class Snapshots {
   #encode(topics: TopicImage[], encoded: EncodedTopics): void {
     this.#options.host.endOfTurn(() => {
       if (topics.length === 0) return this.#write(encoded);
-      for (let count = 0; count < RECORDS_PER_TURN && topics.length > 0; ) {
+      for (let count = 0; count < RECORDS_PER_TURN && topics.length > 0;) {
         const topic = topics.pop()!;
         const records = encodeAll(topicRecords(topic));
         encoded.set(topic, records);

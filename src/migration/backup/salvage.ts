@@ -89,7 +89,7 @@ async function* reportedBatches(
   at: TopicPartition,
   { endOffset, startOffset }: Range,
 ): AsyncGenerator<{ nodeId: number; batches: readonly Buffer[]; lostCount: number }> {
-  for (let offset = startOffset, fromIndex = 0, hasSkipped = false; offset < endOffset; ) {
+  for (let offset = startOffset, fromIndex = 0, hasSkipped = false; offset < endOffset;) {
     const report = await bestReport(cluster, nodeIds, { ...at, startOffset: offset, fromIndex });
     if (report === null) return;
     fromIndex = report.nextIndex;

@@ -32,7 +32,7 @@ const MAGIC_END = 17;
 export function checkedBatches(records: Buffer): Buffer[] {
   const batches: Buffer[] = [];
   let nextOffset = 0;
-  for (let at = 0; records.length - at >= MAGIC_END; ) {
+  for (let at = 0; records.length - at >= MAGIC_END;) {
     const sizeBytes = sizeBytesOf(records, at);
     if (magicOf(records, at) === 2 && sizeBytes > records.length - at) break;
     const problem = problemOf(records, at, nextOffset);

@@ -39,7 +39,7 @@ function haveSameRecords(one: Buffer, other: Buffer): boolean {
   try {
     left.open(one, 0, Number.POSITIVE_INFINITY, DECOMPRESSED_SIZE_BYTES_MAX);
     right.open(other, 0, Number.POSITIVE_INFINITY, DECOMPRESSED_SIZE_BYTES_MAX);
-    for (let hasBoth = left.next() && right.next(); hasBoth; ) {
+    for (let hasBoth = left.next() && right.next(); hasBoth;) {
       if (left.offset !== right.offset) hasBoth = (left.offset < right.offset ? left : right).next();
       else if (left.timestamp !== right.timestamp || !contentOf(left).equals(contentOf(right))) return false;
       else hasBoth = left.next() && right.next();

@@ -77,7 +77,7 @@ export class PartitionReader {
     { isComplete = false, needsOneReplica = false, sizeBytes = fetchSizeBytes() } = {},
   ): AsyncGenerator<FetchedBatches> {
     let lastBatch: Buffer | undefined;
-    for (let offset = fromOffset, emptyCount = 0; offset < endOffset; ) {
+    for (let offset = fromOffset, emptyCount = 0; offset < endOffset;) {
       const [interruptions, nodeId] = [this.#interruptions, this.#nodeId];
       const { aborted, highWatermark, lastStableOffset, records } = await this.#fetch(offset, sizeBytes);
       if (lastBatch !== undefined && this.#interruptions > interruptions) await this.#confirm(lastBatch);

@@ -133,7 +133,7 @@ class SegmentReader {
     const { sizeBytes } = this.#segment;
     const first = startOffset > this.#segment.baseOffset ? await this.#skipDeleted(startOffset) : 0;
     this.#readAhead(first, this.#chunkSizeBytes);
-    for (let position = first; position < sizeBytes; ) {
+    for (let position = first; position < sizeBytes;) {
       const bytes = await this.#reading!;
       let end = 0;
       for (let next = batchEnd(bytes, 0); next > 0; next = batchEnd(bytes, end)) end = next;
@@ -161,7 +161,7 @@ class SegmentReader {
     const { sizeBytes } = this.#segment;
     let first = 0;
     let offsetMin = this.#nextOffset;
-    for (let position = 0; position + MAGIC_AT < sizeBytes; ) {
+    for (let position = 0; position + MAGIC_AT < sizeBytes;) {
       this.#readAhead(position, this.#chunkSizeBytes);
       const bytes = await this.#reading!;
       let at = 0;
@@ -192,7 +192,7 @@ class SegmentReader {
   }
 
   async #read(position: number, into: Buffer): Promise<Buffer> {
-    for (let at = 0; at < into.length; ) {
+    for (let at = 0; at < into.length;) {
       const { bytesRead } = await this.#file.read(into, at, into.length - at, position + at);
       if (bytesRead === 0)
         throw new KafkaDirectoryError(`${basename(this.#segment.path)} was truncated while it was read`);
@@ -262,7 +262,7 @@ class SegmentReader {
   /** Whether `bytes`, which begin at `from`, have a header that could continue the log after `position`. */
   #hasLaterBatch(bytes: Buffer, from: number, position: number): boolean {
     const last = bytes.length - HEADER_SIZE_BYTES;
-    for (let at = bytes.indexOf(2, MAGIC_AT) - MAGIC_AT; at >= 0 && at <= last; ) {
+    for (let at = bytes.indexOf(2, MAGIC_AT) - MAGIC_AT; at >= 0 && at <= last;) {
       const offset = baseOffsetOf(bytes, at);
       const sizeBytes = sizeBytesOf(bytes, at);
       const isPlausible =

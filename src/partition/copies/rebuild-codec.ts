@@ -79,7 +79,7 @@ export function decodeRebuildStep(body: Buffer): {
     const step = JSON.parse(body.toString('utf8', 4, headEnd)) as RebuildStep;
     const stateEnd = headEnd + 4 + body.readUInt32BE(headEnd);
     const entries: LogEntry[] = [];
-    for (let at = stateEnd; at < body.length; ) {
+    for (let at = stateEnd; at < body.length;) {
       const end = at + ENTRY_HEAD_SIZE_BYTES + body.readUInt32BE(at + 37);
       if (end > body.length) throw new RangeError('an entry ends early');
       entries.push({

@@ -47,7 +47,7 @@ function* catchUp(
 ): Generator<Step, void> {
   const byAge = [...tables].sort(([, one], [, other]) => one.appliedIndex - other.appliedIndex);
   const [nodeId, { appliedIndex }] = byAge.at(-1)!;
-  for (let fromIndex = byAge[0]![1].appliedIndex + 1; fromIndex <= appliedIndex; ) {
+  for (let fromIndex = byAge[0]![1].appliedIndex + 1; fromIndex <= appliedIndex;) {
     const { changes, endIndex } = yield* replicas.read(nodeId, { kind: 'changes', fromIndex });
     const wanted = changes.filter(
       ([index, change]) =>
@@ -62,7 +62,7 @@ export function* compareProducers(
   replicas: Replicas,
   nodeIds: readonly number[],
 ): Generator<Step, VerifyFinding | null> {
-  for (let fromId = 0; fromId < Number.POSITIVE_INFINITY; ) {
+  for (let fromId = 0; fromId < Number.POSITIVE_INFINITY;) {
     const tables = new Map<number, Table>();
     let endId = Number.POSITIVE_INFINITY;
     for (const nodeId of nodeIds) {

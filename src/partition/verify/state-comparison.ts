@@ -61,7 +61,7 @@ export class StateComparison implements Replicas {
     const { isPlain, mapSizeBytes, nodeIds } = this.#options;
     for (const nodeId of nodeIds) yield* this.#attempt(checkTransactions(this, nodeId, isPlain));
     for (const compare of [compareProducers, compareLastValues]) {
-      for (let isDone = false; !isDone && this.#nodeIds.size > 1; )
+      for (let isDone = false; !isDone && this.#nodeIds.size > 1;)
         isDone = yield* this.#attempt(compare(this, [...this.#nodeIds], mapSizeBytes));
     }
   }

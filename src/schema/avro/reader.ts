@@ -120,7 +120,7 @@ export class Reader {
 /** Well-formed UTF-8, by table 3-7 of the Unicode Standard. */
 function isText(bytes: Buffer, start: number, end: number): boolean {
   if (end - start >= NATIVE_CHECK_BYTES_MIN) return isUtf8(bytes.subarray(start, end));
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const lead = bytes[at++]!;
     if (lead < 0x80) continue;
     const next = at + (lead < 0xe0 ? 1 : lead < 0xf0 ? 2 : 3);

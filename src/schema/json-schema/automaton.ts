@@ -97,7 +97,7 @@ function build(node: RegexNode, next: State): State {
 
 function isInRanges(ranges: readonly Range[], character: number): boolean {
   let low = 0;
-  for (let high = ranges.length; low < high; ) {
+  for (let high = ranges.length; low < high;) {
     const middle = (low + high) >> 1;
     if (ranges[middle]![1] < character) low = middle + 1;
     else high = middle;

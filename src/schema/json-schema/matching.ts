@@ -24,7 +24,7 @@ export function canMatchAll(
           queue.push(owner);
           continue;
         }
-        for (let free: number | undefined = right; free !== undefined; ) {
+        for (let free: number | undefined = right; free !== undefined;) {
           const taker: number = reachedFrom.get(free)!;
           const released = rightOf.get(taker);
           leftOf.set(free, taker);

@@ -105,7 +105,7 @@ function valuesOf(message: ReflectMessage, name: string): Value[] {
 /** The length-delimited fields of a message, by number. */
 function delimitedFields(bytes: Uint8Array): (number: number) => Buffer[] {
   const fields: [number, Buffer][] = [];
-  for (const reader = new BinaryReader(bytes); reader.pos < reader.len; ) {
+  for (const reader = new BinaryReader(bytes); reader.pos < reader.len;) {
     const [number, wireType] = reader.tag();
     if (wireType === LENGTH_DELIMITED) fields.push([number, Buffer.from(reader.bytes())]);
     else reader.skip(wireType, number);

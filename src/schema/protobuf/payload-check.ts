@@ -213,7 +213,7 @@ class Reader {
   #any(start: number, end: number, depth: number): void {
     let url = '';
     let [valueStart, valueEnd] = [end, end];
-    for (this.at = start; this.at < end; ) {
+    for (this.at = start; this.at < end;) {
       const tag = this.#varint(end);
       if ((tag & 7) !== LENGTH_DELIMITED || tag >>> 3 > 2)
         this.#value(undefined, tag >>> 3, tag & 7, end, depth);

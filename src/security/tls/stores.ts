@@ -80,7 +80,7 @@ function ownKeyOf({ certificates, keys: [key] }: Contents): DecodedStore['own'] 
   const own = certificates.find((certificate) => certificate.checkPrivateKey(key));
   if (own === undefined) return { problem: 'it has no certificate of its private key' };
   const chain = [own];
-  for (let last = own; !last.checkIssued(last); ) {
+  for (let last = own; !last.checkIssued(last);) {
     const issuer = certificates.find((other) => !chain.includes(other) && last.checkIssued(other));
     if (issuer === undefined) break;
     chain.push(issuer);

@@ -22,9 +22,7 @@ type Parsed = { readonly schema: ParsedSchema; readonly steps: number };
 type Failure = { readonly kind: 'invalid-schema' | 'invalid-payload'; readonly message: string };
 
 export type TaskResponse =
-  | { readonly kind: 'done'; readonly result: unknown }
-  | { readonly kind: 'unknown-schema' }
-  | Failure;
+  { readonly kind: 'done'; readonly result: unknown } | { readonly kind: 'unknown-schema' } | Failure;
 
 /** Of the thread's heap. */
 const CACHE_SHARE = 1 / 6;

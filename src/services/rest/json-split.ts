@@ -77,7 +77,7 @@ export async function splitArray(
   let nameStart = 0;
   let arrayStart = -1;
   let elementStart = -1;
-  for (let from = 0; from < body.length; ) {
+  for (let from = 0; from < body.length;) {
     if (from % SLICE_BYTES === 0 && from > 0 && pacer.isDue) await pacer.pause();
     const end = sliceEnd(body, from);
     const at = nesting.next(body, from, end, 2);
@@ -135,7 +135,7 @@ export async function splitContainer(
   const members: Member[] = [];
   let name: Buffer | null = null;
   let start = 1;
-  for (let from = 0; from < bytes.length; ) {
+  for (let from = 0; from < bytes.length;) {
     if (from % SLICE_BYTES === 0 && from > 0 && pacer.isDue) await pacer.pause();
     const end = sliceEnd(bytes, from);
     const at = nesting.next(bytes, from, end, 1);

@@ -62,7 +62,7 @@ export function findWithin(
   for (const character of characters) offsets.push(offsets.at(-1)! + (character > 0xffff ? 2 : 1));
   const matcher = new Match(characters, budget, true);
   const found: Found[] = [];
-  for (let start = 0; start <= (isWhole ? 0 : characters.length); ) {
+  for (let start = 0; start <= (isWhole ? 0 : characters.length);) {
     let end = start;
     const accept: Rest = (at) => {
       end = at;

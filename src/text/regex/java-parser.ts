@@ -23,13 +23,7 @@ export const unsupported = (construct: string): PatternError =>
   new UnsupportedPatternError(`${construct} is not supported`);
 
 export type Anchor =
-  | 'start'
-  | 'end'
-  | 'finalTerminator'
-  | 'lineStart'
-  | 'lineEnd'
-  | 'boundary'
-  | 'noBoundary';
+  'start' | 'end' | 'finalTerminator' | 'lineStart' | 'lineEnd' | 'boundary' | 'noBoundary';
 
 export type RegexNode =
   | { readonly kind: 'set'; readonly set: CharSet }

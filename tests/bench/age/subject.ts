@@ -126,7 +126,7 @@ export class Subject {
 
   /** Lets time pass until the disk is idle. */
   async settle(): Promise<void> {
-    for (let before = -1; before !== this.diskBytes; ) {
+    for (let before = -1; before !== this.diskBytes;) {
       before = this.diskBytes;
       await elapse(this.world, 120, 5);
     }

@@ -329,7 +329,7 @@ export async function measureAmplification(isSelected: (api: string) => boolean)
   const selected = (topicId: string) => requestsFor(topicId).filter(([, api]) => isSelected(api));
   const count = selected('').length;
   // After an exit, a new broker takes the remaining requests.
-  for (let next = 0; next < count; ) {
+  for (let next = 0; next < count;) {
     const target = await Target.start(HEAP_MIB, []);
     try {
       const requests = selected(await fill(target));

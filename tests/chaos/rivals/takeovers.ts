@@ -92,7 +92,7 @@ export class Takeovers implements Scenario {
   #start(client: Client, id: string, number: number, commitCount: number): Producer {
     const instance = this.setting.clients.start(client, `${id}/${number}`, `produce ${TOPIC} ${id}`);
     const follow = async (count: number): Promise<string | null> => {
-      for (let left = count; left > 0; ) {
+      for (let left = count; left > 0;) {
         const { detail, kind } = await instance.next();
         if (kind === 'ended') {
           producer.isRunning = false;

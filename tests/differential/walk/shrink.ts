@@ -71,7 +71,7 @@ export async function shrink(
   await attempt([best.filter((part, at) => at === best.length - 1 || !onlyLooks(part))]);
   for (let size = Math.ceil(best.length / 2); size >= 1; size = Math.floor(size / 2)) {
     // From the end: later parts usually depend on earlier ones.
-    for (let end = best.length - 1; end > 0 && !isLate(); ) {
+    for (let end = best.length - 1; end > 0 && !isLate();) {
       const ends = Array.from({ length: SIDE_BY_SIDE }, (_, at) => end - at * size).filter((at) => at > 0);
       const without = (at: number): readonly Part[] => [
         ...best.slice(0, Math.max(0, at - size)),

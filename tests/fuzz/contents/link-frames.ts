@@ -49,7 +49,7 @@ export function createTarget(): FuzzTarget<Buffer> {
           if (outcome === 'accepted') outcome = 'rejected';
         },
       });
-      for (let at = 0; at < bytes.length && !isClosed; ) {
+      for (let at = 0; at < bytes.length && !isClosed;) {
         const sizeBytes = bytes.copy(link.readBuffer(), 0, at);
         at += sizeBytes;
         link.onData(sizeBytes);

@@ -45,7 +45,7 @@ export class KafkaJsConsumer extends SimulatedClient {
   async readAll(topic: string, partitionCount: number): Promise<string[]> {
     const names: string[] = [];
     for (let partition = 0; partition < partitionCount; partition++) {
-      for (let fetchOffset = 0, endOffset = 1; fetchOffset < endOffset; ) {
+      for (let fetchOffset = 0, endOffset = 1; fetchOffset < endOffset;) {
         const fetched = (await this.insist(() => this.#fetch(topic, partition, fetchOffset)))!;
         const records = fetched.records ?? Buffer.alloc(0);
         for (const [record, isDelivered] of asKafkaJsReads(

@@ -6,13 +6,7 @@ import { VOTERS_MAX } from './plan';
 import type { Scene } from './scene';
 
 type LastingFault =
-  | 'links'
-  | 'isolation'
-  | 'fullDisk'
-  | 'failedDisk'
-  | 'stalledDisk'
-  | 'slowDisk'
-  | 'slowLookups';
+  'links' | 'isolation' | 'fullDisk' | 'failedDisk' | 'stalledDisk' | 'slowDisk' | 'slowLookups';
 
 export class LastingFaults {
   readonly present: { readonly kind: LastingFault; readonly node: SimulatedNode }[] = [];

@@ -237,7 +237,7 @@ export class Reader extends SimulatedClient {
     );
     const batches: Buffer[] = [];
     const markers = new MarkerCheck(at.ledger.name, this.scene.transactions);
-    for (let offset = fromOffset; ; ) {
+    for (let offset = fromOffset; ;) {
       const fetched = await this.fetch(at, offset, 0, isCommittedOnly);
       if (fetched === null) throw new LostError(`${at.ledger.name} is not known to node ${at.node}`);
       batches.push(fetched.records);

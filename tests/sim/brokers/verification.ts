@@ -10,7 +10,7 @@ import { within } from './within';
 const RETRY_MS = 100;
 
 async function firstFinding({ services }: RunningBroker, key: LogKey): Promise<VerifyFinding | null> {
-  for (let range: VerifyRange | null = { fromIndex: 1 }; range !== null; ) {
+  for (let range: VerifyRange | null = { fromIndex: 1 }; range !== null;) {
     const step: VerifyStep = await new Promise((resolve) => services.verifier.step(key, range!, resolve));
     if (step.findings.length > 0) return step.findings[0]!;
     range = step.rest;

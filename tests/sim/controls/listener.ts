@@ -37,7 +37,7 @@ export class Listener extends TopicClient {
 
   async resume(): Promise<void> {
     this.isPaused = false;
-    for (const count = this.#fetchCount; this.#fetchCount < count + 2; ) await this.scene.pause(POLL_MS);
+    for (const count = this.#fetchCount; this.#fetchCount < count + 2;) await this.scene.pause(POLL_MS);
   }
 
   expect(value: string): void {

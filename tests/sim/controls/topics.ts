@@ -104,7 +104,7 @@ export class TopicClient extends SimulatedClient {
     const reader = new CommittedReader(({ value }, isCommitted) => {
       if (isCommitted) values.push(String(value));
     });
-    for (let fetchOffset = start.offset; ; ) {
+    for (let fetchOffset = start.offset; ;) {
       const topics = [
         { topic: name, topicId, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] },
       ];

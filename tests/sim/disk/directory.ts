@@ -145,7 +145,7 @@ function applyName(names: Map<string, DiskNode>, change: NameChange): void {
 /** The node at `path` below `root`. */
 export function nodeAt(root: Directory, path: string): DiskNode | undefined {
   let node: DiskNode | undefined = root;
-  for (let at = 0; at < path.length; ) {
+  for (let at = 0; at < path.length;) {
     const slash = path.indexOf('/', at);
     const end = slash < 0 ? path.length : slash;
     if (!(node instanceof Directory)) return undefined;

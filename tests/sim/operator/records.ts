@@ -157,7 +157,7 @@ export class Records {
   /** As in Kafka, one response may end at the end of a segment. */
   async read(node: SimulatedNode, topic: string): Promise<readonly string[]> {
     const records: string[] = [];
-    for (let fetchOffset = 0; ; ) {
+    for (let fetchOffset = 0; ;) {
       const topics = [{ topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] }];
       const request = { maxWaitMs: 0, minBytes: 0, topics };
       const client = new SimulatedClient(this.scene, 'accountant');

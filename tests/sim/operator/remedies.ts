@@ -184,7 +184,7 @@ export class Remedies {
   /** Runs a command on a stopped node. It is often interrupted, and then given again. */
   async #offline(node: SimulatedNode, command: () => Promise<void>): Promise<void> {
     const { random } = this.scene.world;
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const interrupt = random.chance(0.4)
         ? [this.scene.pause(random.exponential(20)).then(() => false)]
         : [];

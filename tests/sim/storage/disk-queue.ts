@@ -6,7 +6,7 @@ export class DiskQueue extends Queue {
   readonly scheduler = new Scheduler();
 
   override step(count: number): void {
-    for (let left = count; left > 0 && this.scheduler.step(); ) left--;
+    for (let left = count; left > 0 && this.scheduler.step();) left--;
   }
 
   override settle(): void {

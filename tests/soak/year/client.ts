@@ -172,7 +172,7 @@ export class Client {
     take: (record: PlainRecord) => void,
   ): Promise<number> {
     const endMs = performance.now() + TIMEOUT_MS;
-    for (let fetchOffset = offset; performance.now() < endMs; ) {
+    for (let fetchOffset = offset; performance.now() < endMs;) {
       const topics = [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: 1 << 20 }] }];
       const body = { maxWaitMs: 5, minBytes: 1, isolationLevel: 1, topics };
       const [result] = await this.#send(

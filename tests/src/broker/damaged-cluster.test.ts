@@ -33,7 +33,7 @@ async function topicsKnownTo(cluster: ClusterWorld, via: number): Promise<string
 async function metadataRecords(cluster: ClusterWorld, nodeId: number): Promise<PlainRecord[]> {
   const { log } = cluster.broker(nodeId).services.partitions.get(METADATA_TOPIC_ID, 0) as PartitionReplica;
   const records: PlainRecord[] = [];
-  for (let index = log.firstIndex; index <= log.lastIndex; ) {
+  for (let index = log.firstIndex; index <= log.lastIndex;) {
     const entries = await cluster.until(
       new Promise<readonly LogEntry[]>((resolve) =>
         log.readEntries(index, 1 << 20, (_error, read) => resolve(read)),

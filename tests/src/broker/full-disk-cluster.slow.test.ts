@@ -82,7 +82,7 @@ async function produce(name: string): Promise<string> {
 
 /** Writes until no broker takes a record any more; returns the number of records. */
 async function fill(name: string): Promise<number> {
-  for (let count = 0, refusals = 0; ; ) {
+  for (let count = 0, refusals = 0; ;) {
     const response = await produce(name);
     if (response === 'NONE') count++;
     else if (++refusals > 2) return count;

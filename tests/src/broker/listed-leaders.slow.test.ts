@@ -41,7 +41,7 @@ beforeEach(async () => {
 async function duringRollingRestart(check: (viaId: number) => Promise<void>): Promise<void> {
   async function checkDuring(change: Promise<unknown>, viaId: number): Promise<void> {
     let isOver = false;
-    for (void change.finally(() => (isOver = true)); !isOver; ) await check(viaId);
+    for (void change.finally(() => (isOver = true)); !isOver;) await check(viaId);
   }
   for (const nodeId of [1, 2, 3]) {
     const viaId = (nodeId % 3) + 1;

@@ -58,7 +58,7 @@ function bytesOf(messages: readonly RaftMessage[]): Buffer {
 /** Reads `bytes` in pieces of at most `pieceSizeBytes`. */
 function framesOf(bytes: Buffer, pieceSizeBytes: number, take: (frame: ReceivedFrame) => void): void {
   const reader = new LinkReader(8 * 1024 * 1024);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const into = reader.readBuffer();
     const sizeBytes = Math.min(into.length, pieceSizeBytes, bytes.length - at);
     into.set(bytes.subarray(at, at + sizeBytes));

@@ -38,7 +38,7 @@ class Watch {
   }
 
   run(durationMs: number, delayMs: () => number = () => 0): void {
-    for (const endMs = this.nowMs + durationMs; this.nowMs < endMs; ) this.heartbeat(delayMs());
+    for (const endMs = this.nowMs + durationMs; this.nowMs < endMs;) this.heartbeat(delayMs());
   }
 }
 

@@ -8,7 +8,7 @@ test('after an I/O callback, timers that are due run before the next turn', asyn
     hasRun = true;
   });
   // Work that lasts until the timer is due.
-  for (const dueMs = performance.now() + 3; performance.now() < dueMs; );
+  for (const dueMs = performance.now() + 3; performance.now() < dueMs;);
   await nextTurn();
   expect(hasRun).toBe(true);
 });

@@ -24,7 +24,7 @@ function openInbox(inFlightBytesMax = 1) {
   const receive = (sizeBytes: number, arrivedBytes = sizeBytes): void => {
     const bytes = Buffer.alloc(4 + arrivedBytes);
     bytes.writeInt32BE(sizeBytes);
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const readBytes = bytes.copy(inbox.readBuffer(), 0, at);
       at += readBytes;
       inbox.advance(readBytes);

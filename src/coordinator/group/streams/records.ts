@@ -160,9 +160,7 @@ function readOwned(
 }
 
 type MemberRecord =
-  | 'StreamsGroupCurrentMemberAssignment'
-  | 'StreamsGroupTargetAssignmentMember'
-  | 'StreamsGroupMemberMetadata';
+  'StreamsGroupCurrentMemberAssignment' | 'StreamsGroupTargetAssignmentMember' | 'StreamsGroupMemberMetadata';
 
 /** Deletes a member; the order is Kafka's. */
 export function memberTombstones(groupId: string, memberId: string): readonly MachineRecord[] {

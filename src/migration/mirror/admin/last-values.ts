@@ -57,7 +57,7 @@ async function scan(
 /** Returns the first difference, or null. */
 export async function compareLastValues(range: Range, keysPerRound = KEYS_PER_ROUND): Promise<string | null> {
   const { endOffset, readers, startOffset } = range;
-  for (let from = startOffset; from < endOffset; ) {
+  for (let from = startOffset; from < endOffset;) {
     // A full map would reject updates too, so it has twice the room.
     const states = new OffsetMap((2 * keysPerRound + 16) * SLOT_SIZE_BYTES, 0.9);
     let differenceCount = 0;

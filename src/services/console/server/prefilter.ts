@@ -66,7 +66,7 @@ function numberFinder(term: Term): Finder | null {
   const bound = Number(term.text);
   const mayBeRounded = term.text.length > 15;
   return (text, records, from) => {
-    for (member.lastIndex = from; member.test(text); ) {
+    for (member.lastIndex = from; member.test(text);) {
       const number = shortNumberAt(records, member.lastIndex, records.length);
       if (Number.isNaN(number) || holds(operator, number - bound) || (mayBeRounded && number === bound))
         return member.lastIndex;

@@ -137,7 +137,7 @@ async function* scanBatch(
   const heldCount = Math.min(count, heldMax);
   if (isShown && heldCount > UNCHARGED_RECORDS_MAX)
     await context.memory.reserve('members', heldCount * VALUE_BYTES);
-  for (let isPartial = isShown; isPartial; ) {
+  for (let isPartial = isShown; isPartial;) {
     const isCandidate = prefilter === undefined ? () => true : prefilter(plain ?? bytes);
     if (isCandidate === null) break;
     isPartial = false;

@@ -115,7 +115,7 @@ test.each(Array.from({ length: 60 }, (_, seed) => seed))(
         if (ending === 'lost client' && reported.length > lostAfter) cluster.destroy();
       },
     });
-    for (const rest = [...records]; rest.length > 0; ) {
+    for (const rest = [...records]; rest.length > 0;) {
       await upload.add(rest.splice(0, 1 + random.below(12)));
       if (random.below(4) === 0) await upload.settled();
     }

@@ -241,7 +241,7 @@ export class TransactionChaos {
       read.all.push(String(record.value));
       if (isCommitted) read.values.push(String(record.value));
     });
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       const outcome = this.#fetch(index, offset);
       const { errorCode, lastStableOffset } = outcome;
       if (errorCode !== ErrorCode.NONE) {

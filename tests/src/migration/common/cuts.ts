@@ -247,7 +247,7 @@ async function read(
     lastFetchedEpoch: -1,
   };
   const history: HistoryBatch[] = [];
-  for (let offset = fromOffset; ; ) {
+  for (let offset = fromOffset; ;) {
     const outcome = await new Promise<FetchOutcome>((resolve) =>
       replica.fetch({ ...request, offset }, resolve),
     );

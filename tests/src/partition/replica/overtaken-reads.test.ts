@@ -62,7 +62,7 @@ function overtaken<T>(
   change: (cold: Cold) => void,
   send: (cold: Cold, done: (outcome: T) => void) => void,
 ): T[] {
-  for (const outcomes: T[] = []; ; ) {
+  for (const outcomes: T[] = []; ;) {
     const cold = coldPartition();
     const { slow, world } = cold;
     const reply = new Reply<T>();

@@ -127,7 +127,7 @@ class CleanedPartition {
       if (value === null) table.delete(String(key));
       else table.set(String(key), String(value));
     });
-    for (let offset = 0; offset >= 0 && offset < replica.lastStableOffset; ) {
+    for (let offset = 0; offset >= 0 && offset < replica.lastStableOffset;) {
       const request = { isolation: 'read_committed', readsFollowers: true } as const;
       const outcome = this.cluster.fetch(replica, offset, request);
       expect(outcome.errorCode).toBe(ErrorCode.NONE);

@@ -64,7 +64,7 @@ async function fill(topic: string): Promise<void> {
 /** All records from the start of the log, with long values shortened. */
 async function readBack(topic: string): Promise<string[]> {
   const found: string[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const { records, errorCode } = await fetchFrom(broker, topic, offset);
     expect(errorCode).toBe(0);
     const read = texts(records);

@@ -49,7 +49,7 @@ export async function startReplicas(config: Record<string, string> = {}, nodeIds
     async verify(): Promise<string[]> {
       await cluster.pass(300);
       const findings: VerifyFinding[] = [];
-      for (let range: VerifyRange | null = { fromIndex: 1 }; range !== null; ) {
+      for (let range: VerifyRange | null = { fromIndex: 1 }; range !== null;) {
         const result = await step(range);
         findings.push(...result.findings);
         range = result.rest;

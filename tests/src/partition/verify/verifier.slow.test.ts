@@ -25,7 +25,7 @@ const bodyOf = (query: object) => ({
 
 async function verify(topicId = cluster.topic.id): Promise<string[]> {
   const messages = new Set<string>();
-  for (let range: VerifyRange | null = { fromIndex: 1 }; range !== null; ) {
+  for (let range: VerifyRange | null = { fromIndex: 1 }; range !== null;) {
     const body = bodyOf({ name: 'verify-step', topicId, partition: 0, ...range });
     const { report } = await cluster.request(1, DescribeClusterRequest, DescribeClusterResponse, 2, body);
     const step: VerifyStep = JSON.parse(String(report));

@@ -200,7 +200,7 @@ export class Feed {
   }
 
   async #readPage(request: RecordsRequest, abort: AbortSignal): Promise<void> {
-    for (let isEmpty = true; isEmpty; ) {
+    for (let isEmpty = true; isEmpty;) {
       const page = await call('records', { ...request, ...this.#cursor() }, abort);
       const { rows, hiddenCount, problems } = this.state.peek();
       this.#next = page.next ?? undefined;
