@@ -159,7 +159,14 @@ export class RealKafka {
 
 /** The arguments that start Pyralog on one of Kafka's directories, whose ACLs need an authorizer. */
 export const startArguments = (directory: string, port = 0): string[] => [
-  ...['--host', '127.0.0.1', '--port', String(port), '--admin-port', '-1', '--data-dir', directory],
+  '--host',
+  '127.0.0.1',
+  '--port',
+  String(port),
+  '--admin-port',
+  '-1',
+  '--data-dir',
+  directory,
   ...AUTHORIZER.flatMap((setting) => ['--override', setting]),
 ];
 

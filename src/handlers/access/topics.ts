@@ -93,9 +93,9 @@ const mayDelete: Guard<DeleteTopicsRequest, Deleted> = (handler) => ({
 });
 
 export const deleteTopicsGuard = all(
-  withCurrentAcls(({ topicNames, topics }: DeleteTopicsRequest, { broker, permissions }) => {
-    const nameOf = ({ name, topicId }: Named) =>
-      name ?? broker.metadata.image.topicsById.get(topicId)?.name ?? [];
+  withCurrentAcls(({ topicNames, topics }: DeleteTopicsRequest, context) => {
+    const { permissions } = context;
+    const nameOf = ({ name, topicId }: Named) => name ?? findTopic(context, { topicId })?.name ?? [];
     return (
       permissions.sees(Operation.delete, Resource.cluster, CLUSTER_NAME) ||
       [...topicNames, ...topics.flatMap(nameOf)].some((name) =>
