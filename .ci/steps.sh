@@ -150,19 +150,14 @@ step nightly/kafka releases 900 one 'npm run -s compat -- releases'
 step nightly/services s3 900 suites 'npm run -s compat -- s3'
 
 step release capacity 3600 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s bench -- capacity --memory 256 --only compaction && npm run -s bench -- capacity'
-overlap capacity wine
 step nightly/services console-all 1800 suites '.ci/servers && npm run -s compat -- console'
 step nightly/services alerts 1800 suites '.ci/servers && npm run -s compat -- alerts'
 step nightly/services cdc-rows 1800 suites '.ci/servers && npm run -s compat -- cdc-rows --seed $SEED'
 step nightly/services table 600 one 'npm run -s bench -- table --rows 40000'
 step nightly/clients old-clients 1800 suites 'npm run -s compat -- old-clients kafka-node kafka-python-2'
-step release wine 2700 suites 'npm run -s compat -- platforms wine'
 
 # These use both cores, rebuild the executable, or can fail on a busy machine.
 step release crowd-full 2400 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- crowd --memory $((512 >> SEED % 2)) --seed $SEED'
-step release node-24 2700 suites 'npm run -s test:nodes -- 24 --of-node'
-step nightly/tests node-internals 1800 suites 'npm run -s test:nodes -- 20 22 24 26 --internals'
-step nightly/tests node-26 2700 suites 'npm run -s test:nodes -- 26 --of-node'
 step release kafka-tests 1800 suites '.ci/as-root npm run -s compat -- kafka-tests --count 80 --rotate $SEED --attempts 3'
 step nightly/kafka bench-rented 1500 one '.ci/as-root npm run -s bench -- rented --sides floor,ours --volumes 500 --seconds 2 --megabytes 8 --partitions 100 --cores 0.5 --no-targets'
 step nightly/kafka bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'

@@ -3,7 +3,7 @@
 #   docker build -t pyralog .
 #
 # Where the package registry has a certificate of your own network: --secret id=certificates,src=FILE.
-ARG NODE=24
+ARG NODE=26
 
 FROM node:${NODE}-bookworm-slim AS program
 # A tenth of the program of Node is names of functions for debuggers.
@@ -18,9 +18,9 @@ RUN npm run testkits -- executable && mv dist/executable/pyralog /usr/local/bin/
 
 # What scripts in containers use: bash, curl, wget, nc, ps, netstat and the usual small programs. Documentation, the
 # tools for disks, hardware and debuggers, the texts of package dialogs and the time zones with leap seconds are removed.
-# Licenses stay. The Helm chart also uses Perl, which is part of every Debian.
+# Licenses stay. The Helm chart also uses Perl, which is part of every Debian. Node needs libatomic.
 FROM debian:bookworm-slim AS system
-RUN apt-get update && apt-get install -y --no-install-recommends curl net-tools netcat-openbsd procps wget && \
+RUN apt-get update && apt-get install -y --no-install-recommends curl libatomic1 net-tools netcat-openbsd procps wget && \
   dpkg --purge --force-remove-protected e2fsprogs libext2fs2 libss2 logsave && \
   rm -rf /var/lib/apt/lists/* /var/lib/dpkg/*-old /var/cache/* /var/log/* /usr/lib/*/gconv && \
   cd /usr/share && mkdir licenses && tar -czf licenses/debian.tar.gz doc/*/copyright && \

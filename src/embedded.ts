@@ -504,7 +504,7 @@ export class Broker {
   }
 }
 
-// Node before 20.4, and test runners with their own globals, lack the symbol. Transpiled `await using` then
+// Test runners with their own globals can lack the symbol. Transpiled `await using` then
 // falls back to this one.
 if ((Symbol.asyncDispose as symbol | undefined) === undefined) {
   Object.defineProperty(Broker.prototype, Symbol.for('Symbol.asyncDispose'), {

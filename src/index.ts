@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { openCodeCache, supportsCodeCache } from './cli/start/code-cache';
+import { nodeVersionProblem } from './cli/start/node-version';
 
 type Embedded = typeof import('./embedded');
 
@@ -23,6 +24,9 @@ function loadCached(): Embedded {
   };
   return embedded;
 }
+
+const versionProblem = nodeVersionProblem(process.versions);
+if (versionProblem !== null) throw new Error(versionProblem);
 
 export const { Broker, BrokerOptionsError }: Embedded =
   isLoadedByNode() && supportsCodeCache() ? loadCached() : require('./embedded');

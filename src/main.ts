@@ -14,6 +14,7 @@ import { removeMarks, withMarkedNames, withoutMarks } from './cli/parse/separato
 import { explained, valueError } from './cli/parse/usage-errors';
 import { readPlainStart } from './cli/start/arguments';
 import { openCodeCache, supportsCodeCache } from './cli/start/code-cache';
+import { nodeVersionProblem } from './cli/start/node-version';
 import { type ServiceArguments, serviceCommands } from './cli/start/service-arguments';
 import {
   COMPLETION,
@@ -29,6 +30,12 @@ import {
 } from './cli/start/top-level';
 import { printable } from './text/printable';
 import { version } from './version';
+
+const versionProblem = nodeVersionProblem(process.versions);
+if (versionProblem !== null) {
+  process.stderr.write(`pyralog: ${versionProblem}\n`);
+  process.exit(1);
+}
 
 const usesCache = supportsCodeCache();
 const clientCache = openCodeCache('client');

@@ -327,7 +327,7 @@ const COMMANDS = {
       file: 'compat-tests/platforms/run.ts',
       build: true,
       takesNames: true,
-      about: 'Windows under Wine, Bun, Deno and package managers; name suites to run only those',
+      about: 'Bun, Deno and package managers; name suites to run only those',
     },
     scenario: {
       file: 'compat-tests/platforms/scenario.ts',

@@ -14,24 +14,20 @@ concurrency:
 
 jobs:
   test:
-    name: npm test (${{ matrix.os }}, Node ${{ matrix.node }})
+    name: npm test (${{ matrix.os }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04]
-        node: [22, 24, 26] # The gate runs it on Node 20.
-        include:
-          - { os: windows-2025, node: 24 }
-          - { os: macos-15, node: 24 }
+        os: [windows-2025, macos-15] # The gate runs it on Linux.
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm test
@@ -50,7 +46,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: node tests/programs.cjs compat scenario

@@ -58,7 +58,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       # The libraries inside the bundles are development dependencies.
       - run: npm audit --package-lock-only --include=dev --include=optional
 
@@ -71,6 +71,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm run test:stock

@@ -25,7 +25,7 @@ jobs:
       - uses: ./.github/actions/release-assets
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: npm publish ./dist/release/assets/pyralog-*.tgz
 

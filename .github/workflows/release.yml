@@ -56,7 +56,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: npm ci
       - run: .ci/release/package
@@ -89,15 +89,15 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - uses: actions/setup-python@v6
         with:
-          python-version: '3.11'
+          python-version: '3.15'
       - run: npm ci
       - run: .ci/release/platform
       - uses: actions/upload-artifact@v6
@@ -145,7 +145,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - uses: actions/download-artifact@v7
         with:

@@ -51,13 +51,14 @@ podman image exists "$debian" || {
   tar -C "$root" -c . | podman import - "$debian"
   rm -rf "$root"
 }
-node=docker.io/library/node:24-bookworm-slim
+node=docker.io/library/node:26-bookworm-slim
 podman run --rm --pull=never --network=none "$node" test -e /usr/local/LICENSE || {
   folder=$(mktemp -d)
   package=node-linux-$(node -p process.arch)
-  npm install --prefix "$folder" --no-save --no-audit --no-fund "$package@24" npm@11
+  npm install --prefix "$folder" --no-save --no-audit --no-fund "$package@26" npm@11
   podman build -t "$node" -f - "$folder/node_modules" <<FILE
 FROM $debian
+RUN apt-get update && apt-get install -y --no-install-recommends libatomic1 && rm -rf /var/lib/apt/lists/*
 COPY $package/bin/node /usr/local/bin/node
 COPY $package/LICENSE /usr/local/LICENSE
 COPY npm /usr/local/lib/node_modules/npm

@@ -21,6 +21,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import { buildFeatures, LOADERS } from './features.mjs';
+import { lazyStringWidth } from './lazy-width.mjs';
 import { billOfMaterials, librariesOf, licensesOf, PACKAGE_FOLDER } from './libraries.mjs';
 import { checkClasses, contentsOf } from './processes.mjs';
 import { stampOf } from './stamp.cjs';
@@ -43,7 +44,7 @@ const BUNDLES = {
 
 /**
  * Bundles of the libraries that have dependencies of their own. An installation would resolve those anew, to versions
- * that we have not tested and that may need a newer Node.
+ * that we have not tested.
  */
 const LIBRARIES = {
   yargs: ['yargs'],
@@ -57,7 +58,7 @@ const common = {
   absWorkingDir: root,
   bundle: true,
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   format: 'cjs',
   packages: 'external',
   logLevel: 'warning',
@@ -111,7 +112,8 @@ function bundleLibraries(outdir, [bundle, names]) {
     metafile: true,
     stdin: { contents, resolveDir: root },
     outfile: join(outdir, `${bundle}.js`),
-    inject: [GLOBALS],
+    inject: [GLOBALS, 'docker/build/import-meta.mjs'],
+    plugins: [lazyStringWidth],
   });
 }
 
@@ -132,7 +134,7 @@ const inlineLibraries = {
 };
 
 /**
- * jose is an ES module, which neither Jest nor Node before 20.19 can `require`, so the package has a CommonJS copy.
+ * jose is an ES module, which Jest cannot `require`, so the package has a CommonJS copy.
  * The banner supplies the globals that test environments such as jsdom lack.
  */
 function bundleJose(outdir) {

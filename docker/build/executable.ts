@@ -1,31 +1,19 @@
 /**
  * `npm run executable`: one file that holds Node, the broker and all commands, for the system that it is
- * built on. Node 25.5 and newer put the program into a copy of themselves; older ones, from 20.12 on, need
- * postject for that.
+ * built on.
  */
 import { spawnSync } from 'node:child_process';
-import {
-  chmodSync,
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type BuildOptions, build, type Plugin, transform } from 'esbuild';
 import { addonPath } from '../../src/host/node/file-lock-addon';
 import { buildFeatures } from './features.mjs';
+import { lazyStringWidth } from './lazy-width.mjs';
 
 const isWindows = process.platform === 'win32';
 const isMac = process.platform === 'darwin';
 const output = resolve('dist', isWindows ? 'pyralog.exe' : 'pyralog');
-
-/** The mark in the program of Node that says whether it holds another program. */
-const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 const THREADS = {
   'codecs.js': 'protocol/batch/codecs-thread.ts',
@@ -119,18 +107,6 @@ function run(program: string, words: readonly string[]): void {
   );
 }
 
-/** @param config  For `--experimental-sea-config`, with `prepared` as its output. */
-function inject(config: string, prepared: string): void {
-  run(process.execPath, ['--experimental-sea-config', config]);
-  copyFileSync(process.execPath, output);
-  chmodSync(output, 0o755);
-  if (isMac) run('codesign', ['--remove-signature', output]);
-  // Its own process, because it prints harmless warnings.
-  const words = [resolve('node_modules/postject/dist/cli.js'), output, 'NODE_SEA_BLOB', prepared];
-  const segment = isMac ? ['--macho-segment-name', 'NODE_SEA'] : [];
-  run(process.execPath, [...words, '--sentinel-fuse', FUSE, ...segment]);
-}
-
 async function main(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-executable-'));
   const files = new Map<string, string>();
@@ -138,15 +114,13 @@ async function main(): Promise<void> {
     absWorkingDir: resolve(),
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'cjs',
     logLevel: 'error',
     // Node keeps compiled code only of programs without `import()`.
     supported: { 'dynamic-import': false },
-    // The ES module of yargs wraps help inside words. The npm package has the CommonJS build too.
-    alias: { yargs: './node_modules/yargs/index.cjs' },
-    inject: ['src/host/node/globals.ts'],
-    plugins: [embed(files)],
+    inject: ['src/host/node/globals.ts', 'docker/build/import-meta.mjs'],
+    plugins: [embed(files), lazyStringWidth],
     outdir: mapFolder,
     sourcesContent: false,
   } satisfies BuildOptions;
@@ -184,32 +158,23 @@ async function main(): Promise<void> {
       JSON.stringify(assets),
       join(folder, 'data'),
     ]);
-    const hasOwnBuilder = canBuild();
-    const prepared = join(folder, 'prepared');
     const config = join(folder, 'config.json');
     const settings = {
       main: await bundle('main.js', 'docker/build/executable-main.ts'),
-      output: hasOwnBuilder ? output : prepared,
+      output,
       assets,
       disableExperimentalSEAWarning: true,
     };
     writeFileSync(config, JSON.stringify(settings));
     rmSync(output, { force: true });
     mkdirSync(dirname(output), { recursive: true });
-    if (hasOwnBuilder) run(process.execPath, ['--build-sea', config]);
-    else inject(config, prepared);
+    run(process.execPath, ['--build-sea', config]);
     if (isMac) run('codesign', ['--sign', '-', output]);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
   const sizeMb = Math.round(statSync(output).size / 1e6);
   console.log(`${output}: ${sizeMb} MB, with Node ${process.version}`);
-}
-
-/** Since Node 25.5. */
-function canBuild(): boolean {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  return major > 25 || (major === 25 && minor >= 5);
 }
 
 void main();

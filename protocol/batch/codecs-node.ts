@@ -14,7 +14,6 @@ import { codecsInTurns } from './codecs-in-turns';
 import type { CodecTask } from './codecs-thread';
 import type { CompressionCode } from './compression/compression';
 import { CompressionError } from './compression/error';
-import { keepZstdLibrary } from './compression/zstd';
 import { embeddedFile } from './embedded-files';
 import { validateBatch } from './validate';
 import { resultsOf, ValidationTasks, validationTask } from './validation-tasks';
@@ -29,8 +28,6 @@ const LIMITS = {
 const LARGE_IDLE_MS = 5000;
 /** Longer, because these threads hold little memory, and a new one has to compile its code again. */
 const POOL_IDLE_MS = 60_000;
-/** Delay, so that this work does not slow down startup. */
-const KEPT_MS = 1000;
 const WARNING_INTERVAL_MS = 60_000;
 const PROGRAM = 'codecs.js';
 
@@ -44,7 +41,6 @@ const NO_POOL: PoolOptions = { threadCountMax: 0, nowMs: () => 0 };
 
 /** @param file  Program of the threads. If a bundler left it out, all work is done on this thread. */
 export function nodeCodecs(file = path.join(__dirname, PROGRAM), pool = NO_POOL): Codecs {
-  setTimeout(keepZstdLibrary, KEPT_MS).unref();
   const embedded = embeddedFile(PROGRAM);
   if (embedded !== null) return new ThreadCodecs({ source: embedded.toString(), isText: true }, pool);
   if (fs.existsSync(file)) return new ThreadCodecs({ source: file, isText: false }, pool);

@@ -3,21 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
-interface SingleExecutable {
-  isSea(): boolean;
-  /** @throws if there is no such file. */
-  getRawAsset(name: string): ArrayBuffer;
-}
-
 /** @returns The executable's own memory, which must not be written to; null in other builds. */
 export function embeddedFile(name: string): Buffer | null {
-  let program: SingleExecutable;
-  try {
-    program = require('node:sea') as SingleExecutable;
-  } catch {
-    // Before Node 20.12.
-    return null;
-  }
+  const program = require('node:sea') as typeof import('node:sea');
   return program.isSea() ? Buffer.from(program.getRawAsset(name)) : null;
 }
 

@@ -24,7 +24,7 @@ export function openCollectorFlag(name: string, initial: number): ((value: numbe
 
 /**
  * This thread keeps the size with which it started. If the flag stayed set, it would override the `resourceLimits` of new
- * threads, and older versions of V8 would reject a code cache that was written without it.
+ * threads, and a code cache that was written without it could be rejected.
  */
 export const resetSemiSpaceFlag = (): void => loadV8().setFlagsFromString('--max-semi-space-size=0');
 
@@ -42,11 +42,10 @@ export function setCompilerFlags(flags: string): void {
  * hot at once, that takes tens of MiB on its threads, which malloc neither returns nor gives to the main thread.
  */
 export function freeCompilerJobs(when: 'at once' | 'when idle'): void {
-  if (Number.parseInt(process.versions.node, 10) < 22) return;
   setCompilerFlags(`--${when === 'at once' ? 'no-' : ''}maglev-destroy-on-background`);
 }
 
-/** `thorough` also returns the heap's free pages to the system, since Node 22. */
+/** `thorough` also returns the heap's free pages to the system. */
 export type Collector = (extent: 'young' | 'full' | 'thorough') => void;
 
 /** Returns a function that collects this thread's garbage: at once, or soon if V8 does not expose its collector. */
@@ -56,7 +55,6 @@ export function loadCollector(globalName = 'gc'): Collector {
     const gc = runInNewContext(globalName) as (options?: object) => void;
     return (extent) => {
       if (extent === 'thorough') gc({ type: 'major', flavor: 'last-resort' });
-      // Node 20 takes any options for a minor collection.
       if (extent === 'young') gc({ type: 'minor' });
       else gc();
       // Buffers are freed in the background, and count until the next collection has waited for that.

@@ -9,7 +9,7 @@ import manifest from '../../package.json';
 export interface KitInputs {
   /** For this platform. Its directory also holds LICENSE, licenses.txt and NODE-LICENSE. */
   readonly executable: string;
-  /** Any Node from 20 on runs its `pyralog.js`. It also holds LICENSE and licenses.txt. */
+  /** Any Node from 26 on runs its `pyralog.js`. It also holds LICENSE and licenses.txt. */
   readonly payloadDirectory: string;
   readonly outDirectory: string;
   readonly version: string;
@@ -49,7 +49,7 @@ export async function stagePayload(directory: string): Promise<string> {
         outfile: join(directory, 'node_modules', `${id}.js`),
         bundle: true,
         platform: 'node',
-        target: 'node20',
+        target: 'node26',
         logLevel: 'error',
       }),
     ),

@@ -54,7 +54,7 @@ async function bundle(mutant: Mutant | null, simulation: string, name: string): 
     entryPoints: [join(ROOT, simulation)],
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'cjs',
     packages: 'external',
     outfile,

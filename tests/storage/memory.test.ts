@@ -90,7 +90,6 @@ test('a read buffer that is too large for the pool is freed at once, and no othe
   const freed: number[] = [];
   for (const sizeBytes of [8_000_000, 2 << 20]) {
     const buffer = buffers.take(sizeBytes);
-    // Node 20 lacks this method.
     Object.assign(buffer.buffer, { transfer: () => freed.push(sizeBytes) });
     buffers.give(buffer);
   }

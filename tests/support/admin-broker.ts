@@ -1,6 +1,6 @@
 /** A broker and a client for the tests of admin requests and commands. */
 import type { Argv } from 'yargs';
-import yargs from 'yargs/yargs';
+import yargs from 'yargs';
 import { ProduceRequest, ProduceResponse } from '../../protocol';
 import { buildBatch } from '../../protocol/batch';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';

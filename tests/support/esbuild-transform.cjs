@@ -44,7 +44,7 @@ module.exports = {
   },
   process(source, path, options) {
     const { code, map } = transformSync(mutated(source, path, options), {
-      loader: 'ts', format: 'cjs', target: 'node20', sourcefile: path, sourcemap: 'external', sourcesContent: true, banner,
+      loader: 'ts', format: 'cjs', target: 'node26', sourcefile: path, sourcemap: 'external', sourcesContent: true, banner,
       footer: hasMutableExport(source) ? '' : footer,
       // As in the build. Jest has no import() of its own.
       supported: { 'dynamic-import': false },

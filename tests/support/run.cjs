@@ -6,9 +6,7 @@ const { basename, resolve } = require('node:path');
 const [file, ...programArguments] = process.argv.slice(2);
 const outfile = resolve('node_modules/.cache/pyralog', `${basename(file, '.ts')}-${process.pid}.cjs`);
 buildSync({
-  entryPoints: [file], outfile, bundle: true, platform: 'node', target: 'node20', format: 'cjs', packages: 'external',
-  // jose is an ES module, which Node before 20.19 cannot require.
-  alias: { jose: require.resolve('jose') },
+  entryPoints: [file], outfile, bundle: true, platform: 'node', target: 'node26', format: 'cjs', packages: 'external',
   sourcemap: 'inline', logLevel: 'warning',
 });
 process.once('exit', () => require('node:fs').rmSync(outfile, { force: true }));

@@ -66,7 +66,7 @@ export async function scriptedBroker(scripts: Readonly<Record<number, Script>>):
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', () => {});
     let rest = Buffer.alloc(0);
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       rest = Buffer.concat([rest, chunk]);
       while (rest.length >= 4 && rest.length >= 4 + rest.readInt32BE(0)) {
         const end = 4 + rest.readInt32BE(0);

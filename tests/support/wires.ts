@@ -47,7 +47,7 @@ class Pipe {
     this.#direction = direction;
     this.#from = from;
     this.#to = to;
-    from.on('data', (chunk) => {
+    from.on('data', (chunk: Buffer) => {
       this.#held.push({ chunk, dueMs: performance.now() + direction.delayMs });
       this.#heldSizeBytes += chunk.length;
       if (this.#heldSizeBytes > HELD_SIZE_BYTES_MAX) from.pause();

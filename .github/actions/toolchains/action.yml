@@ -6,17 +6,17 @@ runs:
   steps:
     - uses: actions/setup-node@v5
       with:
-        node-version: 20
+        node-version: 26
         cache: npm
     - uses: actions/setup-go@v6
       with:
-        go-version: stable
+        go-version: '1.27'
         cache-dependency-path: compat-tests/**/go.sum
     - uses: actions/setup-java@v5
       with:
         distribution: temurin
-        java-version: 17
+        java-version: 25
         cache: maven
     - uses: actions/setup-python@v6
       with:
-        python-version: '3.11'
+        python-version: '3.15'

@@ -152,7 +152,7 @@ interface Exports {
   readonly snappy: DecodeBlock;
 }
 
-/** The part of the global WebAssembly that the types of Node 20 lack. */
+/** The part of the global WebAssembly that Node's types lack. */
 export interface WasmEngine {
   readonly Module: new (code: Uint8Array) => object;
   readonly Instance: new (module: object, imports?: object) => { readonly exports: unknown };

@@ -8,7 +8,6 @@ import { randomOctets } from '../../client/random';
 import { firstUserText, parseFirstUser } from '../../config/first-users';
 import { parseProperties } from '../../config/properties';
 import { defaultDirectory, misreadDirectory } from '../../data-dir/default-directory';
-import { syncFile } from '../../data-dir/files';
 import { featureLookupParts, LATEST_VERSION } from './admin/feature-levels';
 import { featureSettings, quorumSettings } from './format-settings';
 import { JavaError, TerseError, traceText } from './java/errors';
@@ -150,9 +149,8 @@ async function format(settings: Settings, options: ParsedOptions, terminal: Term
     ];
     mkdirSync(directory, { recursive: true });
     const access = users === '' ? {} : { mode: FILE_MODE };
-    writeFileSync(join(directory, META), `${lines.join('\n')}\n`, access);
-    // After a power cut, an empty file would count as formatted. Node ignores the option `flush` before 20.10.
-    await syncFile(join(directory, META));
+    // After a power cut, an empty file would count as formatted.
+    writeFileSync(join(directory, META), `${lines.join('\n')}\n`, { ...access, flush: true });
     const kind = directory === metadataDirectoryOf(settings) ? metadataKind : 'data';
     await terminal.print(
       `Formatting ${kind} directory ${directory} with metadata.version ${LATEST_VERSION}.\n`,

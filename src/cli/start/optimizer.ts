@@ -28,7 +28,7 @@ export const NEW_CHECK_COUNT = 300;
 const COMPILER_OPTION =
   /--(no[-_]?)?(jitless|opt|turbofan|lite.mode|max.opt|disable.optimizing.compilers)(?![-\w])/;
 
-/** Without the second flag, a function that Maglev (Node 24) compiles meanwhile would never be optimized further. */
+/** Without the second flag, a function that Maglev compiles meanwhile would never be optimized further. */
 const applyToV8 = (isOn: boolean): void =>
   setCompilerFlags(
     isOn

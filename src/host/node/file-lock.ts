@@ -10,19 +10,15 @@ import { codeOf, inodeOf, type LockAttempt, removeOwn, shareWithDirectoryUsers, 
 const CONFLICTS: readonly string[] = ['EAGAIN', 'EACCES', 'EBUSY'];
 const ATTEMPTS_MAX = 5;
 
-/** Node has it since 20.3. fs-native-extensions 1.6 needs version 10, which Node 20 lacks. */
-const NODE_API_VERSION = 9;
-
 /** libuv's UV_FS_O_EXLOCK, which Node passes on but does not export: Windows refuses every other open of the file. */
 const O_UNSHARED = 0x1000_0000;
 
 const isNode = process.versions.bun === undefined && process.versions.deno === undefined;
 
-/** The binary needs that Node-API, Node's libuv, and glibc on Linux. Without them it may crash instead of throwing. */
+/** The binary needs Node's libuv, and glibc on Linux. Without them it may crash instead of throwing. */
 function usableAddon(): FileLockAddon {
   const isMusl = process.platform === 'linux' && readFileSync('/proc/self/maps').includes('/ld-musl-');
-  if (!isNode || Number(process.versions.napi) < NODE_API_VERSION || isMusl)
-    throw new Error('file locks are not supported in this runtime');
+  if (!isNode || isMusl) throw new Error('file locks are not supported in this runtime');
   return loadAddon();
 }
 

@@ -19,7 +19,7 @@ export interface MemorySharing {
 }
 
 export function availableMemory(): { readonly bytes: number; readonly source: string } {
-  // Without a limit, Node returns undefined, 0 or about 2^64, depending on its version.
+  // Without a limit, Node returns 0 or about 2^64.
   const limitBytes = Math.min(cgroupLimitBytes(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
   return limitBytes < totalmem()
     ? { bytes: limitBytes, source: "the cgroup's memory limit" }
@@ -30,12 +30,11 @@ export function nodeMemoryPlan(sharing: MemorySharing = {}): MemoryPlan {
   const { processes = 1, nodes = 1, storage } = sharing;
   const totalBytes = (sharing.totalBytes ?? availableMemory().bytes) / processes;
   const options = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
-  const major = Number.parseInt(process.versions.node, 10);
   return planMemory(
     {
       totalBytes,
       cores: availableParallelism() / processes,
-      ...oldGeneration(getHeapStatistics().heap_size_limit, options, major),
+      ...oldGeneration(getHeapStatistics().heap_size_limit, options),
     },
     nodes,
     storage,
@@ -46,16 +45,13 @@ export function nodeMemoryPlan(sharing: MemorySharing = {}): MemoryPlan {
 export function oldGeneration(
   wholeBytes: number,
   nodeOptions: string,
-  nodeMajor: number,
 ): { readonly heapLimitBytes: number; readonly isHeapLimitSet: boolean } {
   const options = nodeOptions.replaceAll('_', '-');
   const bytesOf = (flag: string): number =>
     Number([...options.matchAll(new RegExp(`--${flag}="?(\\d+)`, 'g'))].at(-1)?.[1] ?? 0) * MIB;
   const oldBytes = bytesOf('max-old-space-size');
   if (oldBytes > 0 && oldBytes < wholeBytes) return { heapLimitBytes: oldBytes, isHeapLimitSet: true };
-  const youngBytes =
-    3 * bytesOf('max-semi-space-size') ||
-    Math.min((nodeMajor < 23 ? 48 : 192) * MIB, wholeBytes * YOUNG_SHARE_MAX);
+  const youngBytes = 3 * bytesOf('max-semi-space-size') || Math.min(192 * MIB, wholeBytes * YOUNG_SHARE_MAX);
   const isHeapLimitSet = /--max-(?:heap-size|old-space-size-percentage)\b/.test(options);
   return { heapLimitBytes: wholeBytes - youngBytes, isHeapLimitSet };
 }

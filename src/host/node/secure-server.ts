@@ -210,7 +210,7 @@ export function contextOptions({ own, trusted, versions, ciphers }: TlsSettings)
     ...(ciphers === null ? {} : { ciphers: opensslCiphers(ciphers, tls().getCiphers()) }),
     minVersion,
     maxVersion,
-    // Lets a client pin the certificate of a server, from Node 20.18 on. Node's servers ignore it.
+    // Lets a client pin the certificate of a server. Node's servers ignore it.
     allowPartialTrustChain: true,
   } as SecureContextOptions;
 }

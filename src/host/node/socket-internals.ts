@@ -21,7 +21,7 @@ export function moveConnection(
   const handle = handleOf(accepted);
   // Bun has a handle, but it cannot be moved.
   if (handle === null || process.versions.bun !== undefined) return null;
-  const socket = create({ handle } as SocketConstructorOpts);
+  const socket = create({ handle } as unknown as SocketConstructorOpts);
   return handleOf(socket) === handle ? { socket, handle } : null;
 }
 

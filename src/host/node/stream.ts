@@ -126,7 +126,7 @@ export class NodeStream implements Stream {
       this.#handle = moved.handle;
     } else {
       const socket = this.#socket;
-      socket.on('data', (chunk) => deliver(socket, handler, chunk));
+      socket.on('data', (chunk: Buffer) => deliver(socket, handler, chunk));
     }
     this.start(handler);
   }

@@ -1,5 +1,5 @@
 /** JSON Web Key Sets (RFC 7517): the public keys with which an identity provider signs tokens. */
-import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto';
+import { createPublicKey, type KeyObject, type webcrypto } from 'node:crypto';
 import { shown } from './exchange';
 
 export interface SigningKey {
@@ -57,6 +57,8 @@ function membersOf(text: string): readonly unknown[] {
   if (!Array.isArray(document?.keys)) throw new KeySetError('it has no "keys" array');
   return document.keys;
 }
+
+type JsonWebKey = webcrypto.JsonWebKey & { readonly kid?: unknown };
 
 function isForSignatures(member: unknown): member is JsonWebKey {
   if (typeof member !== 'object' || member === null) return false;

@@ -96,7 +96,7 @@ async function bundle(folder: string): Promise<string> {
     stdin: { contents: ENTRY, resolveDir: resolve('tests/mutants/generated') },
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     packages: 'external',
     write: false,
     plugins: [instrumented],

@@ -2,7 +2,7 @@ import { CompressionCode, HeldRecords } from '../../../protocol/batch';
 import { borrowDecompressed, copyDecompressed } from '../../../protocol/batch/borrowed-records';
 import { compress, decompress } from '../../../protocol/batch/compression/compression';
 
-test('a zstd frame with a flipped bit that Kafka 4.4 accepts is refused only by a Node without zstd', () => {
+test('a zstd frame with a flipped bit that Kafka 4.4 accepts is accepted', () => {
   const frame = Buffer.from(
     'KLUv/WDOATUIAAZQMBxgNXNsJrWIX0t8ffS2qWEYlCZZEREpO850GAYgKwAnACcAj3JWbGPmLBQI0sKo3U2RhRY9rERn2cax' +
       'FO5ZgXVELiIsACdKmsaBZSgrILjNtSFNQzndzb4HEOIYl+6pbZmkdxDcvJnK5MkTzPnZ7qMDx+90D62OKVLAMLE5kZTh1xl2' +
@@ -10,9 +10,7 @@ test('a zstd frame with a flipped bit that Kafka 4.4 accepts is refused only by 
       'VIiCCiWKyNRviQpRUEEUVEYUSaSJgkqiIL1pVJgoE1QIfZa3oEKUqJQokkm8BRWiQIUoOzUP1p4=',
     'base64',
   );
-  const decode = () => borrowDecompressed(CompressionCode.zstd, frame, 1000, true);
-  if (process.versions.zstd === undefined) expect(decode).toThrow('Node 22.15 and newer tolerate');
-  else expect(decode()).toHaveLength(718);
+  expect(borrowDecompressed(CompressionCode.zstd, frame, 1000, true)).toHaveLength(718);
 });
 
 describe('unusual frames', () => {

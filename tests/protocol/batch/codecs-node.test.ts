@@ -25,7 +25,7 @@ beforeAll(() => {
     bundle: true,
     logLevel: 'warning',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'cjs',
     packages: 'external',
   });

@@ -57,15 +57,14 @@ test.each([
   expect(output).toBe(expected);
 });
 
-test("if this Node has the flag that frees the compiler's jobs, it is set and can return to its default", () => {
-  const hasFlag = spawnSync(process.execPath, ['--maglev-destroy-on-background', '-e', '']).status === 0;
+test("the flag that frees the compiler's jobs is set and can return to its default", () => {
   const output = run(`const { cachedDataVersionTag } = require('node:v8');
     const tag = cachedDataVersionTag();
     for (const when of ['at once', 'when idle']) {
       freeCompilerJobs(when);
       console.log(String(cachedDataVersionTag() !== tag));
     }`);
-  expect([output, hasFlag]).toEqual([`${hasFlag}\nfalse`, Number.parseInt(process.versions.node, 10) >= 22]);
+  expect(output).toBe('true\nfalse');
 });
 
 test('compiler flags reach V8, and a runtime that has none continues', () => {

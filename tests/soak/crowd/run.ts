@@ -4,7 +4,7 @@
  * Compaction, scrapes and a backup by `exec` run beside them. At the end, leaked connections exceed the broker's limit.
  *
  * It fails if the broker ends, a client has an error or loses a connection, or a record is lost or repeated. It runs in 256 and
- * 512 MiB (`--memory`), on Node 20 and the image's Node (`--node 20`, `--node image`), and needs Linux, and Docker or podman.
+ * 512 MiB (`--memory`), on the image's Node unless `--node` names a version, and needs Linux, and Docker or podman.
  * `--short` has fewer clients and records, and checks the peak memory against `total.memory.bytes` instead of using a container.
  */
 import assert from 'node:assert/strict';
@@ -79,12 +79,10 @@ async function runOnce(memoryMib: number, version: string, seed: number): Promis
 async function main(): Promise<void> {
   await installClients();
   const sizes = options.short ? [256] : [256, 512];
-  const versions = options.short ? ['image'] : ['image', '20'];
   let seed = options.seed ?? 1;
   let hasPassed = true;
   for (const memoryMib of options.memory === undefined ? sizes : [options.memory])
-    for (const version of options.node === undefined ? versions : [options.node])
-      hasPassed = (await runOnce(memoryMib, version, seed++)) && hasPassed;
+    hasPassed = (await runOnce(memoryMib, options.node ?? 'image', seed++)) && hasPassed;
   if (hasPassed) console.log('All checks passed.');
   process.exit(hasPassed ? 0 : 1);
 }

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { engine } from '../../../compat-tests/containers/engine';
 import { BrokerProcess, type ExitStatus } from '../../support/broker-process';
 
-export const NODE_IMAGE = 'docker.io/library/node:24-bookworm-slim';
+export const NODE_IMAGE = 'docker.io/library/node:26-bookworm-slim';
 
 export interface ContainerOptions {
   readonly image: string;

@@ -1,13 +1,8 @@
 // Jest's module loader, made cheaper. Each test file still evaluates every module anew in its own context, so no
 // state is shared. What a worker keeps between files is the compiled code and the resolved paths.
 // This uses `executor`, `transformCache` and `_resolution`, which are private to Jest: check them on an upgrade.
-const { AsyncLocalStorage } = require('node:async_hooks');
-const { setFlagsFromString } = require('node:v8');
 const { Script, runInContext } = require('node:vm');
 const { default: JestRuntime } = require('jest-runtime');
-
-// Optimised code ends with its test file, so most of it never repays its compilation. Later versions of V8 lack this flag.
-if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=1000000');
 
 /**
  * In Jest's sandbox each use of a global is a call into C++ and through a proxy, which V8 cannot optimise. Constants
@@ -73,17 +68,6 @@ function reuseResolvedPaths(resolution) {
   };
 }
 
-/**
- * Jest creates an AsyncLocalStorage for each test file and never disables it. Before Node 24, each new promise copies the
- * stores of all that are enabled, so that a worker would get slower with every file that it has run.
- */
-const storages = new Set();
-const { run } = AsyncLocalStorage.prototype;
-AsyncLocalStorage.prototype.run = function (...args) {
-  storages.add(this);
-  return run.apply(this, args);
-};
-
 module.exports = class Runtime extends JestRuntime {
   constructor(config, environment, resolver, transformer, cacheFS, coverage, testPath, globalConfig) {
     super(config, environment, resolver, transformer, cacheFS, coverage, testPath, globalConfig);
@@ -92,11 +76,5 @@ module.exports = class Runtime extends JestRuntime {
     if (globalConfig.watch || globalConfig.watchAll || globalConfig.collectCoverage) return;
     reuseResolvedPaths(this._resolution);
     reuseCompiledCode(this, environment, (from, name) => this.requireModuleOrMock(from, name));
-  }
-
-  teardown() {
-    for (const storage of storages) storage.disable();
-    storages.clear();
-    super.teardown();
   }
 };

@@ -1,7 +1,7 @@
 /** Metrics of the Node process, with the names of prom-client. */
 import {
   constants,
-  type IntervalHistogram,
+  type ELDHistogram,
   monitorEventLoopDelay,
   PerformanceObserver,
   performance,
@@ -23,7 +23,7 @@ const DELAY_RESOLUTION_MS = 20;
  * earlier time is not counted. `stop` ends it.
  */
 export class ProcessWatch {
-  #delay: IntervalHistogram | null = null;
+  #delay: ELDHistogram | null = null;
   #utilization = performance.eventLoopUtilization();
   readonly #gc = new Map<string, { count: number; seconds: number }>();
   readonly #observer = new PerformanceObserver((list) => {
@@ -89,7 +89,7 @@ const IDLE_NAMES: readonly string[] = [
 ];
 
 /** Since the last call. */
-function* loopFamilies(delay: IntervalHistogram): Generator<Family> {
+function* loopFamilies(delay: ELDHistogram): Generator<Family> {
   const hasSeen = delay.max > 0;
   // The histogram has the time between two ticks; the delay is the part above the resolution.
   const late = (nanoseconds: number): number =>

@@ -2,7 +2,6 @@ import { constants, deflateRawSync } from 'node:zlib';
 import { CompressionCode, compress, decompress } from '../../../../protocol/batch/compression/compression';
 import { Decoders } from '../../../../protocol/batch/compression/decoders';
 import { CompressionError } from '../../../../protocol/batch/compression/error';
-import { borrowFromZstdLibrary } from '../../../../protocol/batch/compression/zstd';
 import { crc32 } from '../../../../protocol/batch/crc32c';
 import { SeededRandom } from '../../../sim/random';
 
@@ -43,14 +42,8 @@ function outcomeOf(decode: () => Buffer | null): string | null {
   }
 }
 
-test('zstd is decoded by node:zlib if this Node has it, and else by WebAssembly', () => {
-  const frame = compress(CompressionCode.zstd, null, events(1));
-  expect(borrowFromZstdLibrary(frame, 100) === null).toBe(process.versions.zstd !== undefined);
-});
-
 describe.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(`%s on Node ${process.version}`, (name) => {
   const code = CompressionCode[name];
-  const isBounded = name !== 'zstd' || process.versions.zstd !== undefined;
 
   test('whole batches are decoded into the same memory, unless the limit is one byte too low', () => {
     const plains = [events(2), events(5000), noise(70_000), ...Array.from({ length: 40 }, repeats)];
@@ -69,7 +62,7 @@ describe.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(`%s on Node ${process.
 
   test('a batch that does not fit is left to the fallback', () => {
     const compressed = compress(code, null, Buffer.alloc(CAPACITY_BYTES + 1, 'abc'));
-    expect(decoders.decode(code, compressed, 2 ** 31 - 1) === null).toBe(isBounded);
+    expect(decoders.decode(code, compressed, 2 ** 31 - 1)).toBeNull();
     expect(decoders.decode(code, Buffer.alloc(CAPACITY_BYTES), 10)).toBeNull();
   });
 

@@ -2,9 +2,9 @@ import { DEFLATE_STREAM } from '../../../../protocol/batch/compression/compressi
 import { reusedStream } from '../../../../protocol/batch/compression/zlib-internals';
 import { ZSTD_STREAM } from '../../../../protocol/batch/compression/zstd';
 
-test(`Node ${process.version} passes the check for each codec that it has`, () => {
+test(`Node ${process.version} passes the check for each codec`, () => {
   expect(reusedStream(DEFLATE_STREAM)).not.toBeNull();
-  expect(reusedStream(ZSTD_STREAM) !== null).toBe(process.versions.zstd !== undefined);
+  expect(reusedStream(ZSTD_STREAM)).not.toBeNull();
 });
 
 type Stream = Record<string, unknown> & { readonly _handle: Record<string, (...args: unknown[]) => void> };

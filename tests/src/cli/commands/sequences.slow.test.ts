@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
-import yargs from 'yargs/yargs';
+import yargs from 'yargs';
 import { explainCommand, runExplain } from '../../../../src/cli/commands/explain';
 import { groupCommand } from '../../../../src/cli/commands/group';
 import { testCommand } from '../../../../src/cli/commands/test';

@@ -1,4 +1,4 @@
-import yargs from 'yargs/yargs';
+import yargs from 'yargs';
 import { removeMarks, withMarkedNames } from '../../../../src/cli/parse/separator';
 
 test.each([

@@ -77,12 +77,8 @@ test("with little memory the compiler frees its jobs at once, except under V8's 
   expect([...seen, v8.freesJobsAtOnce]).toEqual([true, false, true]);
 });
 
-test.each([
-  ['21.7.3', 256],
-  ['22.0.0', 512],
-])('Node %s in %d MiB does not get that flag', (version, totalMib) => {
-  v8.setNodeVersion(version);
-  tune(totalMib)(() => {});
+test('a broker in 512 MiB does not get that flag', () => {
+  tune(512)(() => {});
   expect(v8.changes.join()).not.toContain('maglev');
 });
 

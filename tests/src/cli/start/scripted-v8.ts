@@ -17,11 +17,9 @@ export class ScriptedV8 {
   readonly changes: string[] = [];
   youngBytes: number | null = null;
   readonly #memoryBytes = processMemoryBytes();
-  readonly #nodeVersion = process.versions.node;
   #observer: (list: object) => void = () => {};
 
   constructor() {
-    this.setNodeVersion('22.0.0');
     jest.spyOn(v8, 'setFlagsFromString').mockImplementation((text) => {
       const [name, value] = text.slice(2).split('=');
       if (this.flags.has(name!)) this.flags.set(name!, Number(value));
@@ -50,10 +48,6 @@ export class ScriptedV8 {
     return [...this.flags.values()];
   }
 
-  setNodeVersion(value: string): void {
-    Object.defineProperty(process.versions, 'node', { value });
-  }
-
   get freesJobsAtOnce(): boolean {
     return this.changes.findLast((flag) => flag.includes('maglev')) === '--no-maglev-destroy-on-background';
   }
@@ -66,7 +60,6 @@ export class ScriptedV8 {
   /** Also restores the test's other spies. */
   restore(): void {
     jest.restoreAllMocks();
-    this.setNodeVersion(this.#nodeVersion);
     setProcessMemory(this.#memoryBytes);
   }
 }

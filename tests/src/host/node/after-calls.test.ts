@@ -1,6 +1,6 @@
 import { AfterCalls } from '../../../../src/host/node/after-calls';
 
-const nextTurn = (): Promise<void> => new Promise(setImmediate);
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 test('callbacks run in order after the caller, and so do those that they add', async () => {
   const calls = new AfterCalls();

@@ -5,25 +5,21 @@ import { availableMemory, nodeMemoryPlan, oldGeneration } from '../../../../src/
 const MIB = 2 ** 20;
 
 test.each([
-  [259, '', 24, 233, false],
-  [4144, '', 20, 4096, false],
-  [4288, '', 24, 4096, false],
-  [320, '--max-old-space-size=128', 24, 128, true],
-  [176, '--max-old-space-size=64 --max_old_space_size=128', 22, 128, true],
-  [448, '--max-semi-space-size=64', 20, 256, false],
-  [400, '--max-heap-size=400', 20, 360, true],
-])(
-  'a heap of %d MiB with options "%s" on Node %d has an old generation of %d MiB',
-  (whole, options, major, old, isSet) => {
-    const { heapLimitBytes, isHeapLimitSet } = oldGeneration(whole * MIB, options, major);
-    expect([Math.floor(heapLimitBytes / MIB), isHeapLimitSet]).toEqual([old, isSet]);
-  },
-);
+  [259, '', 233, false],
+  [4288, '', 4096, false],
+  [320, '--max-old-space-size=128', 128, true],
+  [176, '--max-old-space-size=64 --max_old_space_size=128', 128, true],
+  [448, '--max-semi-space-size=64', 256, false],
+  [400, '--max-heap-size=400', 360, true],
+])('a heap of %d MiB with options "%s" has an old generation of %d MiB', (whole, options, old, isSet) => {
+  const { heapLimitBytes, isHeapLimitSet } = oldGeneration(whole * MIB, options);
+  expect([Math.floor(heapLimitBytes / MIB), isHeapLimitSet]).toEqual([old, isSet]);
+});
 
 test('the young generation of this Node is no larger than assumed', () => {
   const args = ['--max-old-space-size=4096', '-p', 'String(v8.getHeapStatistics().heap_size_limit)'];
   const wholeBytes = Number(execFileSync(process.execPath, args));
-  const { heapLimitBytes } = oldGeneration(wholeBytes, '', Number.parseInt(process.versions.node, 10));
+  const { heapLimitBytes } = oldGeneration(wholeBytes, '');
   expect(heapLimitBytes).toBeLessThanOrEqual(4096 * MIB);
 });
 

@@ -111,7 +111,7 @@ test("data is read into the handler's buffer, even a small one, and writes keep 
     localPort: listener.port,
   });
   let responded = '';
-  client.on('data', (chunk) => {
+  client.on('data', (chunk: Buffer) => {
     responded += chunk.toString();
   });
   let written = 0;
@@ -243,7 +243,7 @@ test('a large write is split over several turns while other streams are active',
   (await dial(listener.port)).write('small');
   await eachTurnUntil('the second client', () => accepted[1]?.received.length === 1);
   const received: Buffer[] = [];
-  client.on('data', (chunk) => received.push(chunk));
+  client.on('data', (chunk: Buffer) => received.push(chunk));
   const { stream } = accepted[0]!;
   const large = Buffer.from(Array.from({ length: 4_000_001 }, (_, at) => at % 251));
   const sent = [Buffer.from('head'), large, Buffer.from('tail'), large.subarray(1)];

@@ -63,7 +63,7 @@ function exchange(port: number, text: string, options: ConnectionOptions = {}): 
     const socket: TLSSocket = connect({ host: '127.0.0.1', port, ca: authority, ...options });
     opened.push(() => socket.destroy());
     let received = '';
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       received += chunk.toString();
       if (received.length === text.length) resolve(received);
     });
@@ -95,7 +95,7 @@ test.each([
     Buffer.alloc(sizeBytes, at),
   );
   const received: Buffer[] = [];
-  socket.on('data', (chunk) => received.push(chunk));
+  socket.on('data', (chunk: Buffer) => received.push(chunk));
   for (const buffer of sent) streams[0]!.write([buffer], () => {}, 32_768);
   streams[0]!.end();
   await new Promise((resolve) => socket.on('close', resolve));

@@ -90,7 +90,6 @@ test('a log is compacted after an error of the disk, but not once its files are 
   expect(news()).toEqual([]);
 });
 
-// A leader on a newer Node accepts a few damaged zstd frames that Node 20 cannot decode.
 test('a batch that this broker cannot decode is reported and served, and compaction keeps it', () => {
   const world = new PartitionWorld();
   const replica = world.create(0, config);

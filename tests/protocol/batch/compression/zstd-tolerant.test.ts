@@ -1,0 +1,36 @@
+import { compress, decompress, init } from '@bokuweb/zstd-wasm';
+import { compressZstd, decompressZstd } from '../../../../protocol/batch/compression/zstd';
+
+/** A stored block of 1,153 bytes in a window of 1,152, which node:zlib refuses. */
+const beyondWindow = Buffer.concat([Buffer.from('28b52ffd0001092400', 'hex'), Buffer.alloc(1153, 'a')]);
+const readStored = (sizeBytesMax = 1153): string => decompressZstd(beyondWindow, sizeBytesMax).toString();
+
+// As under a limit on the address space, of which WebAssembly reserves gigabytes. It comes before any successful load.
+test('without WebAssembly, only a stored frame that node:zlib refuses is unreadable', () => {
+  const engine = (globalThis as unknown as { WebAssembly: { Instance: () => never } }).WebAssembly;
+  const { Instance } = engine;
+  engine.Instance = function outOfMemory(): never {
+    throw new RangeError('Out of memory');
+  };
+  try {
+    expect(decompressZstd(compressZstd(Buffer.from('abc'), null), 3).toString()).toBe('abc');
+    expect(readStored).toThrow(expect.objectContaining({ code: 'DAMAGED' }));
+  } finally {
+    engine.Instance = Instance;
+  }
+});
+
+test('a stored frame with a block beyond its window is read, up to the limit', () => {
+  expect(readStored()).toBe('a'.repeat(1153));
+  expect(() => readStored(1152)).toThrow();
+});
+
+test('a client in the same process may use the same package, before and after', async () => {
+  const plain = Buffer.alloc(3_000_000, 'the same words ');
+  // Each instance of the library has a memory of its own.
+  for (let round = 0; round < 2; round++) {
+    await init();
+    expect(readStored()).toHaveLength(1153);
+    expect(Buffer.from(decompress(compress(plain, 3))).equals(plain)).toBe(true);
+  }
+});
