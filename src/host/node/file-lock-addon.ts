@@ -8,7 +8,7 @@ export interface FileLockAddon {
 
 /** The package's own loader reads six more packages to find this path, which would slow every start. */
 export function addonPath(): string {
-  const folder = dirname(require.resolve('fs-native-extensions/package.json'));
+  const folder = dirname(require.resolve('fs-native-extensions'));
   return join(folder, 'prebuilds', `${process.platform}-${process.arch}`, 'fs-native-extensions.node');
 }
 
