@@ -106,7 +106,7 @@ test('an owner without a usable TMPDIR excludes one without native code', async 
   async (length) => {
     const path = subdirectory('d'.repeat(length));
     for (const each of [directory, path]) chmodSync(each, 0o777);
-    const asNobody = `require('fs-native-extensions'); require('fs-native-extensions/package.json');
+    const asNobody = `require('fs-native-extensions');
       process.setgroups([]); process.setgid(65534); process.setuid(65534);`;
     const owner = await lockElsewhere(path, '');
     expect((await lockElsewhere(path, asNobody)).outcome).toBe('DIRECTORY_LOCKED');
