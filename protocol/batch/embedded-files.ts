@@ -5,7 +5,13 @@ import path from 'node:path';
 
 /** @returns The executable's own memory, which must not be written to; null in other builds. */
 export function embeddedFile(name: string): Buffer | null {
-  const program = require('node:sea') as typeof import('node:sea');
+  let program: typeof import('node:sea');
+  try {
+    program = require('node:sea');
+  } catch {
+    // Bun and Deno lack this module.
+    return null;
+  }
   return program.isSea() ? Buffer.from(program.getRawAsset(name)) : null;
 }
 
