@@ -133,7 +133,7 @@ const NPM: PackageManager = { name: 'npm', version: '11', add: 'install' };
 
 export const packageManagerSuites = [
   suiteOf('npm', NPM, tarball),
-  suiteOf('pnpm', { name: 'pnpm', version: '10', add: 'add' }, tarball),
+  suiteOf('pnpm', { name: 'pnpm', version: '12', add: 'add' }, tarball),
   suiteOf('yarn', { name: 'yarn', version: '1', add: 'add' }, tarball),
   suiteOf('git-url', NPM, gitUrl),
 ];
