@@ -52,28 +52,28 @@ struct control {
   volatile int32_t counted[7];
 };
 
-enum { DESCRIPTORS = 1 << 16 };
-static struct { uint64_t inode; char is_tracked, is_direct, is_directory; } files[DESCRIPTORS];
+constexpr int DESCRIPTORS = 1 << 16;
+static struct { uint64_t inode; bool is_tracked, is_direct, is_directory; } files[DESCRIPTORS];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct control nothing, *control = &nothing;
 static const char *directory, *backup;
 static int notes = -1;
 static int64_t note_count, backup_count, write_count;
 
-#define REAL(name) ((__typeof__(&name))real(#name))
+#define REAL(name) ((typeof(&name))real(#name))
 static void *real(const char *name) {
   void *found = dlsym(RTLD_NEXT, name);
-  if (found == NULL) abort();
+  if (found == nullptr) abort();
   return found;
 }
 
-__attribute__((constructor)) static void begin(void) {
+[[gnu::constructor]] static void begin() {
   directory = getenv("SHIM_DIR");
   backup = getenv("SHIM_BACKUP");
-  if (directory == NULL) return;
+  if (directory == nullptr) return;
   notes = REAL(open)(getenv("SHIM_LOG"), O_WRONLY | O_CREAT | O_APPEND, 0644);
   int fd = REAL(open)(getenv("SHIM_CONTROL"), O_RDWR);
-  void *mapped = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+  void *mapped = mmap(nullptr, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   if (notes < 0 || mapped == MAP_FAILED) abort();
   control = mapped;
 }
@@ -90,18 +90,18 @@ static void note(struct note head, const struct iovec *payload, int count) {
   note_count++;
 }
 
-static int is_ours(const char *path) {
-  return directory != NULL && strncmp(path, directory, strlen(directory)) == 0;
+static bool is_ours(const char *path) {
+  return directory != nullptr && strncmp(path, directory, strlen(directory)) == 0;
 }
 
-static int opened(int fd, const char *path, int flags, int is_new) {
+static int opened(int fd, const char *path, int flags, bool is_new) {
   if (fd < 0 || fd >= DESCRIPTORS || !is_ours(path)) return fd;
   struct stat facts;
   fstat(fd, &facts);
   files[fd].inode = facts.st_ino;
   files[fd].is_directory = S_ISDIR(facts.st_mode);
-  files[fd].is_direct = (flags & O_DSYNC) != 0;
-  files[fd].is_tracked = 1;
+  files[fd].is_direct = flags & O_DSYNC;
+  files[fd].is_tracked = true;
   if (!is_new) return fd;
   pthread_mutex_lock(&lock);
   struct iovec name = {(void *)path, strlen(path)};
@@ -115,7 +115,7 @@ int open(const char *path, int flags, ...) {
   va_start(rest, flags);
   int mode = (flags & O_CREAT) ? va_arg(rest, int) : 0;
   va_end(rest);
-  int is_new = (flags & O_CREAT) && is_ours(path) && access(path, F_OK) != 0;
+  bool is_new = (flags & O_CREAT) && is_ours(path) && access(path, F_OK) != 0;
   return opened(REAL(open)(path, flags, mode), path, flags, is_new);
 }
 
@@ -128,7 +128,7 @@ int open64(const char *path, int flags, ...) {
 }
 
 int close(int fd) {
-  if (fd >= 0 && fd < DESCRIPTORS) files[fd].is_tracked = 0;
+  if (fd >= 0 && fd < DESCRIPTORS) files[fd].is_tracked = false;
   return REAL(close)(fd);
 }
 
@@ -141,7 +141,7 @@ int statfs64(const char *path, struct statfs64 *space) {
 }
 
 /* Waits for a stalled or slow disk. Returns -1 with errno if the disk has failed. */
-static int reach_disk(int is_sync) {
+static int reach_disk(bool is_sync) {
   if (control->is_stalled) control->counted[4]++;
   while (control->is_stalled) usleep(50000);
   if (is_sync && control->sync_ms > 0) {
@@ -191,7 +191,7 @@ static int64_t before_write(int fd, int64_t position, int64_t size) {
 static ssize_t after_write(int fd, int64_t position, ssize_t size) {
   if (size <= 0 || fd >= DESCRIPTORS || !files[fd].is_tracked || !files[fd].is_direct) return size;
   pthread_mutex_lock(&lock);
-  note((struct note){DIRECT, 0, files[fd].inode, position, size}, NULL, 0);
+  note((struct note){DIRECT, 0, files[fd].inode, position, size}, nullptr, 0);
   pthread_mutex_unlock(&lock);
   return size;
 }
@@ -224,7 +224,7 @@ ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t position) {
 
 static int synced(int fd, int (*sync)(int)) {
   if (fd < 0 || fd >= DESCRIPTORS || !files[fd].is_tracked) return sync(fd);
-  if (reach_disk(1) < 0) return -1;
+  if (reach_disk(true) < 0) return -1;
   if (control->failing_syncs > 0 && !files[fd].is_directory) {
     __atomic_sub_fetch(&control->failing_syncs, 1, __ATOMIC_SEQ_CST);
     control->counted[0]++;
@@ -237,7 +237,7 @@ static int synced(int fd, int (*sync)(int)) {
   int result = sync(fd);
   pthread_mutex_lock(&lock);
   int type = files[fd].is_directory ? SYNC_DIRECTORY : SYNC;
-  if (result == 0) note((struct note){type, 0, files[fd].inode, 0, 0, covered}, NULL, 0);
+  if (result == 0) note((struct note){type, 0, files[fd].inode, 0, 0, covered}, nullptr, 0);
   pthread_mutex_unlock(&lock);
   return result;
 }

@@ -25,16 +25,7 @@ export class DiskShim {
     this.#control = openSync(join(folder, 'control'), 'w+');
     writeSync(this.#control, Buffer.alloc(CONTROL_SIZE_BYTES));
     const source = join(process.cwd(), 'tests/chaos/disk-shim.c');
-    execFileSync('gcc', [
-      '-shared',
-      '-fPIC',
-      '-O1',
-      '-o',
-      join(folder, 'shim.so'),
-      source,
-      '-ldl',
-      '-lpthread',
-    ]);
+    execFileSync('gcc', ['-std=c23', '-shared', '-fPIC', '-O1', '-o', join(folder, 'shim.so'), source]);
   }
 
   /** The variables that load the shim. Without `notes` and `backup`, it keeps nothing for a power cut. */

@@ -23,20 +23,22 @@
 #include <time.h>
 #include <unistd.h>
 
-#define VOLUME_BYTES (32ULL << 30)
+constexpr uint64_t VOLUME_BYTES = 32ULL << 30;
 /* An idle volume saves up this much of its allowance. */
-#define BURST_SECONDS 0.1
+constexpr double BURST_SECONDS = 0.1;
 /* A larger request counts as several operations. */
-enum { OPERATION_BYTES = 256 << 10, REQUEST_BYTES_MAX = 1 << 20, QUEUE_LENGTH = 1024 };
+constexpr int OPERATION_BYTES = 256 << 10;
+constexpr int REQUEST_BYTES_MAX = 1 << 20;
+constexpr int QUEUE_LENGTH = 1024;
 
-static struct request { double due; uint64_t id, offset; uint32_t size; int is_write; } queue[QUEUE_LENGTH];
+static struct request { double due; uint64_t id, offset; uint32_t size; bool is_write; } queue[QUEUE_LENGTH];
 static unsigned long queue_first, queue_end;
 static struct { double operations, bytes, queued; } totals[2];
 static double iops = INFINITY, bytes_per_second = INFINITY, latency, busy_until;
 static char *data;
 static int fuse;
 
-static double now(void) {
+static double now() {
   struct timespec time;
   clock_gettime(CLOCK_MONOTONIC, &time);
   return time.tv_sec + time.tv_nsec / 1e9;
@@ -49,7 +51,7 @@ static void respond(uint64_t id, int error, void *body, size_t size) {
   if (writev(fuse, parts, 2) < 0 && errno != ENOENT) err(1, "response");
 }
 
-static void enqueue(uint64_t id, uint64_t offset, uint32_t size, int is_write) {
+static void enqueue(uint64_t id, uint64_t offset, uint32_t size, bool is_write) {
   double time = now(), operations = ceil((double)size / OPERATION_BYTES);
   totals[is_write].operations += operations;
   totals[is_write].bytes += size;
@@ -59,7 +61,7 @@ static void enqueue(uint64_t id, uint64_t offset, uint32_t size, int is_write) {
 }
 
 /* Returns the seconds until it must be called again. */
-static double complete_requests(void) {
+static double complete_requests() {
   for (; queue_first < queue_end; queue_first++) {
     struct request *request = &queue[queue_first % QUEUE_LENGTH];
     struct fuse_write_out written = {.size = request->size};
@@ -71,7 +73,7 @@ static double complete_requests(void) {
   return 60;
 }
 
-static void handle_request(void) {
+static void handle_request() {
   static struct {
     struct fuse_in_header header;
     union { struct fuse_read_in read; struct fuse_write_in write; };
@@ -97,24 +99,24 @@ static void handle_request(void) {
     return respond(id, 0, &out, sizeof out);
   }
   case FUSE_OPEN:
-    return respond(id, 0, &(struct fuse_open_out){0}, sizeof(struct fuse_open_out));
+    return respond(id, 0, &(struct fuse_open_out){}, sizeof(struct fuse_open_out));
   case FUSE_READ:
-    return enqueue(id, in.read.offset, in.read.size, 0);
+    return enqueue(id, in.read.offset, in.read.size, false);
   case FUSE_WRITE:
     memcpy(data + in.write.offset, in.bytes, in.write.size);
-    return enqueue(id, in.write.offset, in.write.size, 1);
+    return enqueue(id, in.write.offset, in.write.size, true);
   case FUSE_FORGET:
   case FUSE_BATCH_FORGET:
   case FUSE_INTERRUPT:
     return;
   default:
-    return respond(id, ENOSYS, NULL, 0);
+    return respond(id, ENOSYS, nullptr, 0);
   }
 }
 
-static void handle_command(void) {
+static void handle_command() {
   char line[128];
-  if (fgets(line, sizeof line, stdin) == NULL) exit(0);
+  if (fgets(line, sizeof line, stdin) == nullptr) exit(0);
   if (sscanf(line, "%lf %lf %lf", &iops, &bytes_per_second, &latency) != 3) errx(2, "invalid limits: %s", line);
   printf("%.0f %.0f %.0f %.0f %.0f\n", totals[0].operations, totals[0].bytes, totals[1].operations, totals[1].bytes,
          totals[1].queued);
@@ -124,8 +126,8 @@ static void handle_command(void) {
 int main(int count, char **arguments) {
   if (count != 2) errx(2, "usage: volume FILE");
   /* poll would not see a second line in the buffer. */
-  setvbuf(stdin, NULL, _IONBF, 0);
-  data = mmap(NULL, VOLUME_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+  setvbuf(stdin, nullptr, _IONBF, 0);
+  data = mmap(nullptr, VOLUME_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   if (data == MAP_FAILED) err(1, "mmap");
   if ((fuse = open("/dev/fuse", O_RDWR | O_NONBLOCK)) < 0) err(1, "/dev/fuse");
   char options[128];
@@ -135,7 +137,7 @@ int main(int count, char **arguments) {
     double wait = complete_requests();
     struct pollfd inputs[] = {{.fd = STDIN_FILENO, .events = POLLIN},
                               {.fd = fuse, .events = queue_end - queue_first < QUEUE_LENGTH ? POLLIN : 0}};
-    if (ppoll(inputs, 2, &(struct timespec){wait, fmod(wait, 1) * 1e9}, NULL) <= 0) continue;
+    if (ppoll(inputs, 2, &(struct timespec){wait, fmod(wait, 1) * 1e9}, nullptr) <= 0) continue;
     if (inputs[0].revents) handle_command();
     if (inputs[1].revents) handle_request();
   }

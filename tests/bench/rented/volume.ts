@@ -37,7 +37,7 @@ const MOUNT_OPTIONS = 'nobarrier,noinit_itable,no_prefetch_block_bitmaps';
 let volumeCount = 0;
 
 export const buildVolumeModel = (): Promise<string> =>
-  runOk('gcc', ['-O2', '-Wall', '-o', program, 'tests/bench/rented/volume.c', '-lm']);
+  runOk('gcc', ['-std=c23', '-O2', '-Wall', '-o', program, 'tests/bench/rented/volume.c', '-lm']);
 
 export class Volume {
   readonly path: string;

@@ -1,4 +1,5 @@
 /* `delay DEVICE MILLISECONDS` returns each packet of a TUN device after that time. Not every kernel has netem. */
+#define _GNU_SOURCE
 #include <fcntl.h>
 #include <linux/if_tun.h>
 #include <net/if.h>
@@ -10,10 +11,11 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { QUEUE_LENGTH = 4096, MTU = 1500 };
+constexpr int QUEUE_LENGTH = 4096;
+constexpr int MTU = 1500;
 static struct packet { long due_ms; ssize_t size; char bytes[MTU]; } queue[QUEUE_LENGTH];
 
-static long now_ms(void) {
+static long now_ms() {
   struct timespec now;
   clock_gettime(CLOCK_MONOTONIC, &now);
   return now.tv_sec * 1000 + now.tv_nsec / 1000000;

@@ -49,7 +49,7 @@ export class Network {
       );
     }
     const program = join(folder, 'delay');
-    execFileSync('gcc', ['-O1', '-o', program, 'tests/chaos/lasting/delay.c']);
+    execFileSync('gcc', ['-std=c23', '-O1', '-o', program, 'tests/chaos/lasting/delay.c']);
     for (const delayMs of DELAYS_MS) {
       const device = `delay${delayMs}`;
       ip([
