@@ -8,11 +8,11 @@ const environment = (suite: string) => join(cacheFolder(suite), 'venv');
 /** The interpreter of the suite's environment. */
 export const pythonOf = (suite: string) => join(environment(suite), 'bin', 'python3');
 
-/** Creates the suite's virtual environment, once per version of its requirements.txt. */
+/** Creates the suite's virtual environment, once per version of Python and of its requirements.txt. */
 export async function prepareEnvironment(suite: string): Promise<void> {
   const requirements = join(sourceFolder(suite), 'requirements.txt');
   const mark = join(cacheFolder(suite), 'installed.txt');
-  const wanted = readFileSync(requirements, 'utf8');
+  const wanted = (await runOk('python3', ['--version'])) + readFileSync(requirements, 'utf8');
   if (existsSync(mark) && readFileSync(mark, 'utf8') === wanted && existsSync(environment(suite))) return;
   await runOk('python3', ['-m', 'venv', '--clear', environment(suite)], { timeoutMs: 120_000 });
   const install = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', requirements];
