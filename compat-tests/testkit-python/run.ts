@@ -95,7 +95,7 @@ async function checkSources(report: Report, project: Project): Promise<void> {
     '--cache-dir',
     join(cacheFolder(NAME), cache),
   ];
-  await report.case('mypy', () => tool(...mypy('mypy'), '--python-version', '3.10', 'src', 'hatch_build.py'));
+  await report.case('mypy', () => tool(...mypy('mypy'), 'src', 'hatch_build.py'));
   if (isQuick) return;
   await report.case('mypy for Windows', () => tool(...mypy('mypy-windows'), '--platform', 'win32', 'src'));
   await report.case("mypy finds the installed types for the manual's examples", async () => {
@@ -165,7 +165,7 @@ async function checkFallback(project: Project): Promise<void> {
   for (const script of ['#!/bin/sh\nkill -9 $$', '#!/bin/sh\nexit 127', '#!/absent/loader']) {
     writeFileSync(executable, `${script}\n`);
     const failed = await run('python', ['script.py'], project);
-    assert.match(failed.stderr, /StartError: .*does not run on this system.*\nThe fallback needs Node 20/);
+    assert.match(failed.stderr, /StartError: .*does not run on this system.*\nThe fallback needs Node 26/);
     const { stdout, stderr } = await run('python', ['-W', 'error', 'script.py'], withNode);
     assert.match(stdout, /^127\.0\.0\.1:\d+\n$/, stderr);
     assert.match(stderr, /PyralogWarning: .*\nThe broker runs on Node instead/);

@@ -6,7 +6,7 @@ import socket
 import subprocess
 import sys
 import time
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +23,7 @@ def is_running(pid: int) -> bool:
     if Path("/proc/self").exists():
         try:
             return Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2][0] != "Z"
-        except (FileNotFoundError, ProcessLookupError):
+        except FileNotFoundError, ProcessLookupError:
             return False
     return subprocess.run(["/bin/ps", "-p", str(pid)], capture_output=True).returncode == 0
 
@@ -70,7 +70,7 @@ def test_an_option_of_the_wrong_type_is_named(name: str, value: Any) -> None:
 def test_seeds_may_be_files_bytes_and_datetimes(tmp_path: Path) -> None:
     file = tmp_path / "orders.jsonl"
     file.write_text('{"topic":"a","configs":{"retention.ms":-1}}\n{"topic":"a","value":"first"}\n')
-    record = {"topic": "a", "value": b"\xff", "timestamp": datetime(2020, 1, 1, tzinfo=timezone.utc)}
+    record = {"topic": "a", "value": b"\xff", "timestamp": datetime(2020, 1, 1, tzinfo=UTC)}
     with Broker(seed=[file, record]) as broker:
         consumer = Consumer({"bootstrap.servers": broker.bootstrap_servers, "group.id": "g"})
         consumer.assign([TopicPartition("a", 0, 0)])

@@ -1,7 +1,7 @@
 """Sending and waiting for records, also on an event loop."""
 
 import asyncio
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import pytest
 
@@ -9,7 +9,7 @@ from pyralog import Broker, ControlError, Position, Record
 
 
 def test_a_record_keeps_its_fields(pyralog_broker: Broker) -> None:
-    now = datetime.now(timezone.utc).replace(microsecond=0)
+    now = datetime.now(UTC).replace(microsecond=0)
     headers = {"text": "ä", "bytes": b"\xff", "null": None}
     sent = pyralog_broker.send("orders", {"id": 2**60 + 1}, key=b"\xfe", headers=headers, timestamp=now)
     assert sent == Position("orders", 0, 0)

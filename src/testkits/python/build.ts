@@ -1,4 +1,4 @@
-/** Builds the wheels with hatchling, which it installs into an environment of its own. Needs Python 3.10 or newer. */
+/** Builds the wheels with hatchling, which it installs into an environment of its own. Needs Python 3.15 or newer. */
 import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
@@ -65,9 +65,9 @@ function buildEnvironment(): string {
   const python = join(folder, process.platform === 'win32' ? 'Scripts/python.exe' : 'bin/python');
   const mark = join(folder, 'installed.txt');
   if (existsSync(python) && existsSync(mark) && readFileSync(mark, 'utf8') === HATCHLING) return python;
-  const check = ['-c', 'import sys; sys.exit(sys.version_info < (3, 10))'];
+  const check = ['-c', 'import sys; sys.exit(sys.version_info < (3, 15))'];
   const base = ['python3', 'python', 'py'].find((name) => spawnSync(name, check).status === 0);
-  if (base === undefined) throw new Error('The wheels need Python 3.10 or newer on the PATH.');
+  if (base === undefined) throw new Error('The wheels need Python 3.15 or newer on the PATH.');
   run(base, ['-m', 'venv', '--clear', folder]);
   run(python, ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', HATCHLING]);
   writeFileSync(mark, HATCHLING);

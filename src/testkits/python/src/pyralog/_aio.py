@@ -5,12 +5,9 @@ from collections.abc import Callable, Coroutine
 from concurrent.futures import Future
 from functools import wraps
 from threading import Thread
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 from ._controls import Controls
-
-_Arguments = ParamSpec("_Arguments")
-_Result = TypeVar("_Result")
 
 
 class AsyncControls:
@@ -29,11 +26,11 @@ class AsyncControls:
         self.stop_node = self._awaitable(controls.stop_node)
         self.start_node = self._awaitable(controls.start_node)
 
-    def _awaitable(
-        self, control: Callable[_Arguments, _Result]
-    ) -> Callable[_Arguments, Coroutine[Any, Any, _Result]]:
+    def _awaitable[**Arguments, Result](
+        self, control: Callable[Arguments, Result]
+    ) -> Callable[Arguments, Coroutine[Any, Any, Result]]:
         @wraps(control)
-        async def call(*args: _Arguments.args, **kwargs: _Arguments.kwargs) -> _Result:
+        async def call(*args: Arguments.args, **kwargs: Arguments.kwargs) -> Result:
             self._loop = asyncio.get_running_loop()
             return await _in_thread(lambda: control(*args, **kwargs))
 
@@ -56,9 +53,9 @@ def is_in_event_loop() -> bool:
     return True
 
 
-async def _in_thread(run: Callable[[], _Result]) -> _Result:
+async def _in_thread[Result](run: Callable[[], Result]) -> Result:
     """With `asyncio.to_thread`, a cancelled wait would hold up the end of the loop until its timeout."""
-    future: Future[_Result] = Future()
+    future: Future[Result] = Future()
     future.set_running_or_notify_cancel()
 
     def work() -> None:

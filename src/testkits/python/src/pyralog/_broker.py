@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from http.client import HTTPException
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any, Self
 
 from ._aio import AsyncControls, is_in_event_loop
 from ._command import with_program
@@ -22,8 +22,8 @@ from ._seed import Seed, seed_arguments, seed_sources
 # pytest leaves the frames of this module out of the tracebacks of failed tests.
 __tracebackhide__ = True
 
-_Path: TypeAlias = str | os.PathLike[str]
-_Setting: TypeAlias = str | int | float | bool | Sequence[str]
+type _Path = str | os.PathLike[str]
+type _Setting = str | int | float | bool | Sequence[str]
 
 _CONTROL_SECONDS = 120
 
@@ -117,7 +117,7 @@ class Broker(Controls):
         self._has_failed_test = False
         self.aio = AsyncControls(self)
 
-    def start(self) -> "Broker":
+    def start(self) -> Self:
         """Returns when clients can connect. Raises `StartError` with the broker's message."""
         if self._running is not None:
             raise PyralogError("The broker is already running")
@@ -147,7 +147,7 @@ class Broker(Controls):
         atexit.unregister(self.stop)
         running.cleanup.close()
 
-    def __enter__(self) -> "Broker":
+    def __enter__(self) -> Self:
         return self if self._running is not None else self.start()
 
     def __exit__(self, *exception: object) -> None:

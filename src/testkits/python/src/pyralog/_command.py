@@ -5,19 +5,17 @@ import shutil
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from ._errors import StartError, warn
 
 _PROGRAM = Path(__file__).parent / "_program"
-_Result = TypeVar("_Result")
 
 
 class ProgramError(StartError):
     """The program could not be run, or has exited without a message of the broker."""
 
 
-def with_program(run: Callable[[list[str]], _Result]) -> _Result:
+def with_program[Result](run: Callable[[list[str]], Result]) -> Result:
     """Calls `run` with the start of a command line for `pyralog`.
 
     If it raises `ProgramError` for the wheel's executable, it is called again with Node.
@@ -33,12 +31,12 @@ def with_program(run: Callable[[list[str]], _Result]) -> _Result:
             failure = f"The broker's executable does not run on this system: {error}"
         if node is None:
             raise StartError(
-                f"{failure}\nThe fallback needs Node 20 or newer on the PATH or in PYRALOG_NODE."
+                f"{failure}\nThe fallback needs Node 26 or newer on the PATH or in PYRALOG_NODE."
             )
         warn(f"{failure}\nThe broker runs on Node instead.")
     elif node is None:
         raise StartError(
-            "This wheel of pyralog needs Node 20 or newer, and there is no node on the PATH. "
+            "This wheel of pyralog needs Node 26 or newer, and there is no node on the PATH. "
             "Install the wheel for your platform, which needs no Node, or set PYRALOG_NODE."
         )
     return run([node, str(_PROGRAM / "pyralog.js")])

@@ -4,7 +4,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from ._errors import ControlError
 from ._records import (
@@ -22,7 +22,7 @@ from ._records import (
 # pytest leaves the frames of this module out of the tracebacks of failed tests.
 __tracebackhide__ = True
 
-Duration: TypeAlias = timedelta | float | str
+type Duration = timedelta | float | str
 """A number is in seconds. A string has a unit, as in `"500ms"`, `"2h"` or `"7d"`."""
 
 
@@ -136,7 +136,7 @@ class Controls(ABC):
 
     def now(self) -> datetime:
         """Returns the broker's time, in UTC."""
-        return datetime.fromisoformat(self._run("time")["time"].replace("Z", "+00:00"))
+        return datetime.fromisoformat(self._run("time")["time"])
 
     def advance(self, duration: Duration) -> None:
         """Moves the clock forward, and runs all retention, compaction and timeouts that become due."""

@@ -91,7 +91,7 @@ class BrokerProcess:
             raise self._failure()
         try:
             return dict(json.loads(line))
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise StartError(f"Expected the broker's addresses, but it printed {line!r}") from None
 
     def _failure(self) -> StartError:
@@ -139,5 +139,5 @@ def _readable(line: str) -> str:
     try:
         entry = json.loads(line)
         return f"{entry['time']} {entry['msg']}"
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return line

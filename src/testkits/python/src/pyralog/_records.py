@@ -5,10 +5,10 @@ import json
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 
-Data: TypeAlias = str | bytes | None
-Schema: TypeAlias = str | int | Mapping[str, object]
+type Data = str | bytes | None
+type Schema = str | int | Mapping[str, object]
 """A subject, the id of a schema, or a dictionary such as `{"schema": text, "schema_type": "PROTOBUF"}`."""
 
 

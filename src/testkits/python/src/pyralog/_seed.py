@@ -7,12 +7,11 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from itertools import groupby
 from pathlib import Path
-from typing import TypeAlias
 
-_Item: TypeAlias = str | os.PathLike[str] | Mapping[str, object]
-Seed: TypeAlias = _Item | Sequence[_Item]
+type _Item = str | os.PathLike[str] | Mapping[str, object]
+type Seed = _Item | Sequence[_Item]
 # The path of a file, or the contents of one.
-_Source: TypeAlias = str | bytes
+type _Source = str | bytes
 
 
 def seed_sources(seed: Seed | None) -> list[_Source]:

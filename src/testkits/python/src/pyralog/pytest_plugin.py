@@ -188,14 +188,14 @@ def _mark_test(config: pytest.Config) -> None:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_setup(item: pytest.Item) -> Generator[None, Any, None]:
+def pytest_runtest_setup(item: pytest.Item) -> Generator[None, Any]:
     for marks in item.config.stash[_MARKS].values():
         marks.test_has_begun = False
     yield
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_fixture_setup(fixturedef: object, request: pytest.FixtureRequest) -> Generator[None, Any, None]:
+def pytest_fixture_setup(fixturedef: object, request: pytest.FixtureRequest) -> Generator[None, Any]:
     """What a fixture creates belongs to the application if the fixture outlives the test."""
     config, starting = request.config, request.config.stash[_STARTING]
     _watch_requests(fixturedef, request)
@@ -221,7 +221,7 @@ def pytest_fixture_post_finalizer(fixturedef: object, request: pytest.FixtureReq
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
+def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any]:
     if _uses_broker(item.config, item):
         _mark_test(item.config)
     yield
@@ -229,7 +229,7 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
 
 # The older kind of wrapper, which pytest 7 has too.
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any]:
     report: pytest.TestReport = (yield).get_result()
     if not report.failed or report.when == "teardown":
         return
