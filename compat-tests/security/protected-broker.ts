@@ -1,4 +1,5 @@
 /** A broker with a listener of each protocol and an authorizer, in settings that Apache Kafka takes too. */
+import { join } from 'node:path';
 import {
   AclOperationTypes,
   AclPermissionTypes,
@@ -7,7 +8,6 @@ import {
   logLevel,
   ResourcePatternTypes,
 } from 'kafkajs';
-import { certificatePath } from '../../tests/support/certificates';
 import { PLAIN } from '../../tests/support/secured-listener';
 import { waitUntil } from '../../tests/support/wait';
 import { runOk } from '../process';
@@ -22,8 +22,16 @@ export const CLAIMS = { iss: 'tests', aud: 'brokers' };
 const MODULES = 'org.apache.kafka.common.security';
 const SCRAM = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
-/** @param openPort  Its clients are super users. */
-export function protectedSettings(openPort: string, controllerPort: string, ports: Ports): readonly string[] {
+/**
+ * @param openPort  Its clients are super users.
+ * @param certificates  The folder that `pyralog certificates` has written.
+ */
+export function protectedSettings(
+  openPort: string,
+  controllerPort: string,
+  ports: Ports,
+  certificates: string,
+): readonly string[] {
   const all = Object.entries({ PLAINTEXT: openPort, ...ports });
   const listeners = all.map(([name, port]) => `${name}://127.0.0.1:${port}`).join();
   return [
@@ -31,9 +39,9 @@ export function protectedSettings(openPort: string, controllerPort: string, port
     `advertised.listeners=${listeners}`,
     `listener.security.protocol.map=CONTROLLER:PLAINTEXT,${all.map(([name]) => `${name}:${name}`).join()}`,
     'ssl.keystore.type=PEM',
-    `ssl.keystore.location=${certificatePath('broker')}`,
+    `ssl.keystore.location=${join(certificates, 'broker.pem')}`,
     'ssl.truststore.type=PEM',
-    `ssl.truststore.location=${certificatePath('ca')}`,
+    `ssl.truststore.location=${join(certificates, 'ca.pem')}`,
     'listener.name.ssl.ssl.client.auth=required',
     'ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/',
     `sasl.enabled.mechanisms=PLAIN,${SCRAM.join()}`,

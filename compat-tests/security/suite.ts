@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startKafka, startOurs } from '../../tests/differential/peer';
-import { certificatePath } from '../../tests/support/certificates';
 import { jwkOf } from '../../tests/support/jwt';
 import { freePort } from '../../tests/support/ports';
 import { buildCode } from '../build-code';
 import { goSuite } from '../go';
 import { fetchJars } from '../jvm';
+import { runOk } from '../process';
 import { prepareEnvironment } from '../python';
 import type { Report } from '../report';
 import type { Suite } from '../suite';
@@ -61,17 +61,17 @@ interface Case extends Pick<Attempt, 'protocol'>, Partial<Omit<Attempt, 'protoco
   readonly refusal?: RegExp;
 }
 
-function casesWith(key: KeyObject): readonly Case[] {
+function casesWith(key: KeyObject, certificates: string): readonly Case[] {
   const noLogin = /authentication ?failed|invalid_token/i;
   const noRight = /topic.?authorization|not authorized to access/i;
   const overTls = (mechanism: string) => ({ protocol: 'SASL_SSL', mechanism }) as const;
   const bearer = overTls('OAUTHBEARER');
   return [
-    { name: 'TLS with a certificate', protocol: 'SSL', certificate: certificatePath('alice') },
+    { name: 'TLS with a certificate', protocol: 'SSL', certificate: join(certificates, 'alice.pem') },
     {
       name: 'a certificate without rights',
       protocol: 'SSL',
-      certificate: certificatePath('bob'),
+      certificate: join(certificates, 'bob.pem'),
       refusal: noRight,
     },
     ...['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'].flatMap((mechanism): Case[] => [
@@ -102,13 +102,17 @@ function tokenOf(user: string, key: KeyObject): string {
 }
 
 async function runIn(folder: string, report: Report): Promise<void> {
+  // Python rejects the certificates of tests/support, which have no authority key identifier.
+  const certificates = join(folder, 'certificates');
+  const names = ['--host', '127.0.0.1', '--client', 'alice', '--client', 'bob'];
+  await runOk(process.execPath, ['dist/pyralog.js', 'certificates', certificates, ...names]);
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   const keys = pathToFileURL(join(folder, 'keys.json'));
   writeFileSync(keys, JSON.stringify({ keys: [{ ...jwkOf(publicKey), kid: 'one' }] }));
   const [ssl, saslSsl, saslPlaintext] = await Promise.all([freePort(), freePort(), freePort()]);
   const ports = { SSL: ssl, SASL_SSL: saslSsl, SASL_PLAINTEXT: saslPlaintext };
   const settings = [
-    ...protectedSettings('BROKER_PORT', 'CONTROLLER_PORT', ports),
+    ...protectedSettings('BROKER_PORT', 'CONTROLLER_PORT', ports, certificates),
     ...bearerSettings(keys),
     'group.initial.rebalance.delay.ms=0',
   ];
@@ -118,19 +122,26 @@ async function runIn(folder: string, report: Report): Promise<void> {
     ? startKafka(folder, settings, 1)
     : startOurs(folder, settings, 1, 'dist/pyralog.js'));
   try {
-    await tryClients(`127.0.0.1:${broker.addresses[0]!.port}`, ports, casesWith(privateKey), report);
+    const open = `127.0.0.1:${broker.addresses[0]!.port}`;
+    await tryClients(open, ports, join(certificates, 'ca.pem'), casesWith(privateKey, certificates), report);
   } finally {
     await report.case('the broker stops in order', async () => assert.equal(await broker.stop(), null));
   }
 }
 
-async function tryClients(open: string, ports: Ports, cases: readonly Case[], report: Report): Promise<void> {
+async function tryClients(
+  open: string,
+  ports: Ports,
+  authority: string,
+  cases: readonly Case[],
+  report: Report,
+): Promise<void> {
   const plans = clients().map((client) => ({
     client,
     attempts: cases
       .map((one, at) => ({
         bootstrap: `127.0.0.1:${ports[one.protocol]}`,
-        authority: certificatePath('ca'),
+        authority,
         certificate: '',
         mechanism: '',
         user: 'alice',
