@@ -93,7 +93,7 @@ func (s *suite) createRefusals(ctx context.Context) error {
 		one(kerr.InvalidTopicException, 1, 1, nil, ".."),
 		one(kerr.InvalidPartitions, 0, 1, nil, fresh),
 		one(kerr.InvalidReplicationFactor, 1, 99, nil, fresh),
-		one(kerr.InvalidConfig, 1, 1, map[string]*string{"no.such.key": kadm.StringPtr("1")}, fresh),
+		one(kerr.InvalidConfig, 1, 1, map[string]*string{"no.such.key": new("1")}, fresh),
 	)
 }
 

@@ -36,8 +36,8 @@ func (s *suite) alterConfigs(ctx context.Context) error {
 		return responses[0].Err
 	}
 	if err := alter(
-		kadm.AlterConfig{Op: kadm.SetConfig, Name: "segment.ms", Value: kadm.StringPtr("600000")},
-		kadm.AlterConfig{Op: kadm.AppendConfig, Name: "cleanup.policy", Value: kadm.StringPtr("compact")},
+		kadm.AlterConfig{Op: kadm.SetConfig, Name: "segment.ms", Value: new("600000")},
+		kadm.AlterConfig{Op: kadm.AppendConfig, Name: "cleanup.policy", Value: new("compact")},
 		kadm.AlterConfig{Op: kadm.DeleteConfig, Name: "retention.ms"},
 	); err != nil {
 		return err
@@ -47,7 +47,7 @@ func (s *suite) alterConfigs(ctx context.Context) error {
 			return err
 		}
 	}
-	refused := alter(kadm.AlterConfig{Op: kadm.SetConfig, Name: "segment.ms", Value: kadm.StringPtr("soon")})
+	refused := alter(kadm.AlterConfig{Op: kadm.SetConfig, Name: "segment.ms", Value: new("soon")})
 	return check(errors.Is(refused, kerr.InvalidConfig), "a bad value: %v", refused)
 }
 

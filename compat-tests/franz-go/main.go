@@ -134,7 +134,7 @@ func (s *suite) create(ctx context.Context, name string, partitions int32, confi
 	topic := s.prefix + "-" + name
 	values := make(map[string]*string, len(configs))
 	for key, value := range configs {
-		values[key] = kadm.StringPtr(value)
+		values[key] = new(value)
 	}
 	_, err := s.admin.CreateTopic(ctx, partitions, 1, values, topic)
 	return topic, err

@@ -67,8 +67,8 @@ func configureShareGroup(ctx context.Context, client *kgo.Client, group string) 
 		ResourceType: kmsg.ConfigResourceTypeGroupConfig,
 		ResourceName: group,
 		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{
-			{Name: "share.auto.offset.reset", Value: kmsg.StringPtr("earliest")},
-			{Name: "share.record.lock.duration.ms", Value: kmsg.StringPtr("15000")},
+			{Name: "share.auto.offset.reset", Value: new("earliest")},
+			{Name: "share.record.lock.duration.ms", Value: new("15000")},
 		},
 	}}
 	response, err := request.RequestWith(ctx, client)

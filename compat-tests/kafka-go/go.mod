@@ -1,10 +1,10 @@
 module compat
 
-go 1.26.0
+go 1.27.0
 
 require github.com/segmentio/kafka-go v0.4.51
 
 require (
-	github.com/klauspost/compress v1.20.3 // indirect
-	github.com/pierrec/lz4/v4 v4.1.33 // indirect
+	github.com/klauspost/compress v1.21.1 // indirect
+	github.com/pierrec/lz4/v4 v4.2.1 // indirect
 )

@@ -14,7 +14,7 @@ const CONNECT_TIMEOUT = ['--connect-timeout', '60s'];
 /** Compiles the Go module in `source`. The first time, Go downloads its dependencies. */
 export async function buildGo(source: string, output: string): Promise<void> {
   if (!isInstalled('go'))
-    throw new UsageError(`The load generator in ${source} needs Go 1.26 or newer, but go is not on the PATH`);
+    throw new UsageError(`The load generator in ${source} needs Go 1.27 or newer, but go is not on the PATH`);
   await runOk('go', ['build', '-o', output, '.'], { cwd: source, timeoutMs: 600_000 });
 }
 

@@ -180,7 +180,7 @@ func (c *conn) leaders(topic string) ([]leader, error) {
 		return nil, err
 	}
 	rt := kmsg.NewMetadataRequestTopic()
-	rt.Topic = kmsg.StringPtr(topic)
+	rt.Topic = new(topic)
 	req.Topics = append(req.Topics, rt)
 	r, err := c.do(&req)
 	if err != nil {
