@@ -5,7 +5,7 @@ Prints `ok NAME` or `not ok NAME: REASON` for each case and `end` last; the runn
 import sys
 
 from kafka import KafkaConsumer, KafkaProducer
-from testcontainers.kafka import KafkaContainer
+from testcontainers.community.kafka import KafkaContainer
 
 IMAGE, TOPIC = sys.argv[1], sys.argv[2]
 
