@@ -30,6 +30,21 @@ const BOUNDED_FOR_JAVA = new Map(
   ),
 );
 
+const AFTER_WORD = String.raw`(?<=_|[\p{L}\p{Nd}]\p{Mn}{0,99})`;
+const BEFORE_WORD = String.raw`(?=[_\p{L}\p{Nd}]|\p{Mn}${AFTER_WORD})`;
+const BOUNDARY = `(?:${AFTER_WORD}(?!${BEFORE_WORD})|(?!${AFTER_WORD})${BEFORE_WORD})`;
+const BOUNDARIES: Readonly<Record<string, string>> = { '\\b': BOUNDARY, '\\B': `(?!${BOUNDARY})` };
+
+/**
+ * For `\b` and `\B`, the broker counts the letters and digits of all scripts as word characters, as Java did before
+ * release 19. Java now counts only those of ASCII, so for a text with others it gets the earlier meaning spelled out.
+ */
+function forJava([source, replacement, text]: Case): Case {
+  const bounded = BOUNDED_FOR_JAVA.get(source) ?? source;
+  if (!/(?!\w)[\p{L}\p{Nd}]/u.test(text)) return [bounded, replacement, text];
+  return [bounded.replace(/\\./g, (token) => BOUNDARIES[token] ?? token), replacement, text];
+}
+
 async function resultsOfJava(cases: readonly Case[]): Promise<readonly (readonly string[])[]> {
   if (!isInstalled('java')) throw new NoPeerError('java is not on the PATH');
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-patterns-'));
@@ -91,9 +106,7 @@ export async function comparePatterns(args: readonly string[]): Promise<number> 
     const [source, replacement] = [generatePattern(random), generateReplacement(random)];
     return Array.from({ length: TEXTS_PER_PATTERN }, (): Case => [source, replacement, generateText(random)]);
   }).flat();
-  const ofJava = await resultsOfJava(
-    cases.map(([source, ...rest]) => [BOUNDED_FOR_JAVA.get(source) ?? source, ...rest]),
-  );
+  const ofJava = await resultsOfJava(cases.map(forJava));
   const differences = new Map<string, string>();
   let compared = 0;
   let resultsFor = compare(cases[0]!);
