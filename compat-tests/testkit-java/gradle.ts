@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { runOk } from '../process';
 import { cacheFolder } from '../suite';
 
-const PACKAGE = 'gradle=9';
+const PACKAGE = 'gradle=9.3';
 
 /** Installs Gradle unless it is cached. It runs on the machine's JDK, so conda's is left out. */
 export async function gradleProgram(): Promise<string> {

@@ -30,7 +30,7 @@ import { unpackKit } from './kit';
 
 const NAME = 'testkit-java';
 const PAGE = 'docs/start/java-tests.md';
-const [BOOT_3, BOOT_4] = ['3.5.16', '4.2.0'];
+const [BOOT_3, BOOT_4] = ['3.5.16', '4.2.1'];
 const BOOT_TOO_OLD = '3.0.13';
 /** What the scripts of Maven and Gradle call. */
 const PROGRAMS = 'java mvn sh bash basename cat dirname expr ls readlink sed tee tr uname which xargs'.split(
@@ -91,9 +91,11 @@ function writePom(project: string, boot: string, artifact: string): void {
     .replace('>pyralog-spring<', `>${artifact}<`)
     .replace('<dependencies>', `<dependencies>${libraries.join('\n')}`);
   const parent = `<groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId><version>${boot}</version><relativePath/>`;
+  // The Spring of the unsupported release cannot read the class files of Java 25.
+  const properties = `<properties><java.version>${boot === BOOT_TOO_OLD ? 17 : 25}</java.version></properties>`;
   writeFileSync(
     join(project, 'pom.xml'),
-    `<project><modelVersion>4.0.0</modelVersion><parent>${parent}</parent><artifactId>shop</artifactId>\n${fromPage}</project>\n`,
+    `<project><modelVersion>4.0.0</modelVersion><parent>${parent}</parent><artifactId>shop</artifactId>${properties}\n${fromPage}</project>\n`,
   );
 }
 

@@ -30,7 +30,7 @@ final class Smoke {
                 consumer.assign(List.of(partition));
                 consumer.seek(partition, sent.offset());
                 var records = consumer.poll(Duration.ofMinutes(1)).records(partition);
-                if (records.size() != 1 || !records.get(0).value().equals("hello")) {
+                if (records.size() != 1 || !records.getFirst().value().equals("hello")) {
                     throw new AssertionError("Consumed " + records + " instead of hello");
                 }
             }

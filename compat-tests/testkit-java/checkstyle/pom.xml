@@ -7,11 +7,10 @@
   <packaging>pom</packaging>
 
   <dependencies>
-    <!-- Later releases need Java 21. -->
     <dependency>
       <groupId>com.puppycrawl.tools</groupId>
       <artifactId>checkstyle</artifactId>
-      <version>12.3.1</version>
+      <version>14.6.0</version>
     </dependency>
   </dependencies>
 
@@ -19,7 +18,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>

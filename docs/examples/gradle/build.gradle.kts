@@ -1,5 +1,7 @@
 plugins { java }
 
+java { toolchain { languageVersion = JavaLanguageVersion.of(25) } }
+
 repositories {
     maven { url = uri("../pyralog-maven") }
     mavenCentral()
@@ -8,7 +10,7 @@ repositories {
 dependencies {
     implementation("org.apache.kafka:kafka-clients:4.4.0")
 
-    testImplementation("org.junit.jupiter:junit-jupiter:5.12.2")
+    testImplementation("org.junit.jupiter:junit-jupiter:6.1.3")
     testRuntimeOnly("org.junit.platform:junit-platform-launcher")
     testImplementation("pyralog:pyralog-junit:0.8.0")
     testRuntimeOnly("pyralog:pyralog-executable:0.8.0:linux-x64")

@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>shop</groupId>
@@ -12,6 +12,7 @@
   <version>1</version>
 
   <properties>
+    <java.version>25</java.version>
     <!-- The logs of Spring and the Kafka clients go to target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>

@@ -1,5 +1,5 @@
 /**
- * Builds the jars with a JDK from 17 on, and packs them as a Maven repository into one zip file for this platform.
+ * Builds the jars with JDK 25, and packs them as a Maven repository into one zip file for this platform.
  * Maven only fetches the libraries to compile against.
  */
 import { createHash } from 'node:crypto';
@@ -74,7 +74,8 @@ export function fetchLibraries(pom: string): readonly string[] {
   const list = resolve('node_modules', '.cache', 'pyralog', `class-path-${hash.slice(0, 16)}.txt`);
   const read = (): readonly string[] => readFileSync(list, 'utf8').split(delimiter);
   if (existsSync(list) && read().every(existsSync)) return read();
-  const args = ['-q', '-B', '-f', pom, 'dependency:build-classpath', `-Dmdep.outputFile=${list}`];
+  const goals = ['validate', 'dependency:build-classpath'];
+  const args = ['-q', '-B', '-f', pom, ...goals, `-Dmdep.outputFile=${list}`];
   const env = { MAVEN_OPTS: `${FAST_JVM.join(' ')} ${process.env.MAVEN_OPTS ?? ''}` };
   // On Windows, Maven is a batch file.
   if (process.platform === 'win32') run('cmd.exe', ['/d', '/c', 'mvn', ...args], '.', env);
@@ -97,12 +98,9 @@ export function compile(
   run('javac', [
     ...FAST_JVM.map((flag) => `-J${flag}`),
     '--release',
-    '17',
-    '-encoding',
-    'UTF-8',
+    '25',
     '-g',
     '-parameters',
-    '-proc:none',
     // The manifests of libraries may name jars that do not exist, which "path" reports.
     '-Xlint:all,-path',
     '-Xdoclint:all,-missing',
@@ -120,7 +118,7 @@ export function compile(
 
 /** Returns `folder`. The compiler has already checked the comments. */
 function writeJavadoc(sources: string, folder: string, classPath: readonly string[]): string {
-  const flags = ['-encoding', 'UTF-8', '-Xdoclint:none', '-noindex', '-notimestamp'];
+  const flags = ['-Xdoclint:none', '-noindex', '-notimestamp'];
   const paths = ['-cp', classPath.join(delimiter), '-d', folder, ...javaFilesOf(sources)];
   run('javadoc', [...FAST_JVM.map((flag) => `-J${flag}`), ...flags, ...paths]);
   return folder;

@@ -15,7 +15,7 @@ const PLATFORMS: Readonly<Record<string, string>> = {
 
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'pyralog-executable': 'Pyralog, a Kafka-compatible broker, as an executable for each platform',
-  'pyralog-portable': 'Pyralog, a Kafka-compatible broker, as JavaScript for Node 20 or newer',
+  'pyralog-portable': 'Pyralog, a Kafka-compatible broker, as JavaScript for Node 26 or newer',
   'pyralog-junit': 'A Kafka-compatible broker for JUnit tests',
   'pyralog-spring': 'A Kafka-compatible broker for Spring tests',
   'pyralog-spring-dropin': 'Runs tests that use @EmbeddedKafka on Pyralog, without changes',

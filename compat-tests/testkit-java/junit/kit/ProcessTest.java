@@ -98,7 +98,7 @@ class ProcessTest {
             Files.delete(executable);
             assertTrue(Files.writeString(executable, script + "\n").toFile().setExecutable(true));
             String error = new String(runner("kafka-clients", env).getErrorStream().readAllBytes());
-            assertTrue(error.matches("(?s).*executable does not run on this system.*It needs Node 20.*"), error);
+            assertTrue(error.matches("(?s).*executable does not run on this system.*It needs Node 26.*"), error);
             Path link = Files.createSymbolicLink(bin.resolve("node"), node);
             assertEquals(node.toRealPath(), kill(runner("kafka-clients", env)));
             Files.delete(link);
@@ -108,7 +108,7 @@ class ProcessTest {
     @Test
     void withoutTheExecutableAndNodeItSaysWhatToDo() throws Exception {
         String error = new String(runner("pyralog-executable", Map.of()).getErrorStream().readAllBytes());
-        assertTrue(error.contains("on the class path, or Node 20 or newer on the PATH"), error);
+        assertTrue(error.contains("on the class path, or Node 26 or newer on the PATH"), error);
     }
 
     @Test

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 final class BrokerProcess {
     private static final int LOG_LINES_MAX = 1000;
     /** The broker gives itself 10 s. */
-    private static final int STOP_SECONDS = 15;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final String ERROR_PREFIX = "pyralog: ";
-    private static final String NODE = "Node 20 or newer on the PATH or in PYRALOG_NODE.";
+    private static final String NODE = "Node 26 or newer on the PATH or in PYRALOG_NODE.";
 
     private final Process process;
     private final Thread logReader;
@@ -139,8 +139,8 @@ final class BrokerProcess {
     void stop() {
         try {
             process.getOutputStream().close();
-            if (process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                logReader.join(TimeUnit.SECONDS.toMillis(1));
+            if (process.waitFor(STOP_TIMEOUT)) {
+                logReader.join(Duration.ofSeconds(1));
             }
         } catch (IOException e) {
             remember("Cannot close the broker's standard input: " + e);
@@ -175,9 +175,6 @@ final class BrokerProcess {
     }
 
     private static Thread daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+        return Thread.ofPlatform().name(name).daemon().start(task);
     }
 }

@@ -1,12 +1,13 @@
 package pyralog.junit;
 
+import static java.util.stream.Collectors.joining;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 import java.util.function.Function;
 
 /** The JSON that the broker reads and writes. A library for it could clash with that of the project under test. */
@@ -20,30 +21,17 @@ final class Json {
 
     /** A duration is written as milliseconds. */
     static String write(Object value) {
-        if (value == null || value instanceof Boolean || value instanceof Number) {
-            return String.valueOf(value);
-        }
-        if (value instanceof Duration duration) {
-            return String.valueOf(duration.toMillis());
-        }
-        if (value instanceof CharSequence string) {
-            return quote(string);
-        }
-        if (value instanceof Collection<?> elements) {
-            StringJoiner array = new StringJoiner(",", "[", "]");
-            for (Object element : elements) {
-                array.add(write(element));
-            }
-            return array.toString();
-        }
-        if (value instanceof Map<?, ?> members) {
-            StringJoiner object = new StringJoiner(",", "{", "}");
-            for (Map.Entry<?, ?> member : members.entrySet()) {
-                object.add(quote(member.getKey().toString()) + ":" + write(member.getValue()));
-            }
-            return object.toString();
-        }
-        throw new IllegalArgumentException("Cannot write a " + value.getClass().getName() + " as JSON");
+        return switch (value) {
+            case null -> "null";
+            case Boolean _, Number _ -> value.toString();
+            case Duration duration -> String.valueOf(duration.toMillis());
+            case CharSequence string -> quote(string);
+            case Collection<?> elements -> elements.stream().map(Json::write).collect(joining(",", "[", "]"));
+            case Map<?, ?> members -> members.entrySet().stream()
+                    .map(member -> quote(member.getKey().toString()) + ":" + write(member.getValue()))
+                    .collect(joining(",", "{", "}"));
+            default -> throw new IllegalArgumentException("Cannot write a " + value.getClass().getName() + " as JSON");
+        };
     }
 
     private static String quote(CharSequence string) {

@@ -65,7 +65,7 @@ final class Program {
             index = new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
         }
         List<String> files = index.subList(1, index.size());
-        Path folder = cache().resolve(name + "-" + index.get(0));
+        Path folder = cache().resolve(name + "-" + index.getFirst());
         if (isComplete(folder, files)) {
             return folder;
         }

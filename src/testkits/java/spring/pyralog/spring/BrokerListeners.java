@@ -55,15 +55,15 @@ final class BrokerListeners {
         List<Listener> listeners = clientListeners(wanted[0]);
         List<Listener> advertised = parse(ADVERTISED);
         int[] ports = wanted.clone();
-        if (listeners.get(0).port != 0) {
-            ports[0] = listeners.get(0).port;
+        if (listeners.getFirst().port != 0) {
+            ports[0] = listeners.getFirst().port;
         }
         if (wanted[0] != 0 && wanted[0] != ports[0]) {
             warn.accept("The port " + wanted[0] + " is ignored, because listeners has " + ports[0] + ".");
         }
         boolean isCluster = ports.length > 1;
         listeners.replaceAll(one -> new Listener(one.name, usableHost(one.host, isCluster), one.port));
-        Listener first = listeners.get(0);
+        Listener first = listeners.getFirst();
         int requested = ports[0];
         Arrays.setAll(ports, node -> needsPorts ? ports[node] : claim(first.host, ports[node]));
         ports[0] = withLegacyPort(ports[0], requested);

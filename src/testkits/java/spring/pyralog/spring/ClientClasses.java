@@ -18,9 +18,7 @@ final class ClientClasses {
 
     /** Waits for the classes too: two threads that initialize classes which refer to each other can deadlock. */
     static <T> T loadDuring(Supplier<T> start) {
-        Thread loader = new Thread(ClientClasses::load, "pyralog-client-classes");
-        loader.setDaemon(true);
-        loader.start();
+        Thread loader = Thread.ofPlatform().name("pyralog-client-classes").daemon().start(ClientClasses::load);
         T result = start.get();
         try {
             // The limit matters if the caller is itself a class initializer that one of these classes waits for.

@@ -15,6 +15,6 @@ class CheckoutTest {
 
         Checkout.placeOrder(broker.bootstrapServers(), "two shirts");
 
-        assertEquals("two shirts", broker.waitForRecords("orders", 1).get(0).value());
+        assertEquals("two shirts", broker.waitForRecords("orders", 1).getFirst().value());
     }
 }
