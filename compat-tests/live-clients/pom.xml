@@ -9,8 +9,8 @@
 
   <properties>
     <kafka.version>4.4.0</kafka.version>
-    <spring-kafka.version>4.2.0</spring-kafka.version>
-    <log4j.version>2.25.4</log4j.version>
+    <spring-kafka.version>4.2.1</spring-kafka.version>
+    <log4j.version>2.26.1</log4j.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -37,7 +37,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>

@@ -45,7 +45,7 @@ const ENDED_ALONE = 'ended by itself';
 
 /** Downloads Kafka's jars unless they are cached, and returns its version. @throws NoPeerError */
 export async function fetchKafka(jars: KafkaJars = 'java'): Promise<string> {
-  for (const [program, name] of Object.entries({ java: 'Java 17 or newer', mvn: 'Maven' })) {
+  for (const [program, name] of Object.entries({ java: 'Java 25', mvn: 'Maven 3.10' })) {
     if (!isInstalled(program))
       throw new NoPeerError(`Apache Kafka needs ${name}, but ${program} is not on the PATH`);
   }

@@ -38,7 +38,7 @@ function runTool(command: string, args: readonly string[]): void {
     timeout: STEP_TIMEOUT_MS,
   });
   if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT')
-    throw new Error(`${command} is not installed. Generating the vectors needs JDK 17 or newer and Maven.`);
+    throw new Error(`${command} is not installed. Generating the vectors needs JDK 25 and Maven 3.10.`);
   if (status === 0) return;
   const cause = error?.message ?? signal ?? `exit code ${status}`;
   throw new Error(`${command} failed (${cause})\n${stdout ?? ''}${stderr ?? ''}`);
@@ -52,9 +52,9 @@ function generateIn(scratch: string): string {
   const pom = join(GENERATOR, 'pom.xml');
   runTool('mvn', ['-q', '-B', '-f', pom, 'dependency:build-classpath', `-Dmdep.outputFile=${jarList}`]);
   const classPath = ['-cp', `${classes}${delimiter}${readFileSync(jarList, 'utf8').trim()}`];
-  const javacFlags = [...JVM_FLAGS.map((flag) => `-J${flag}`), '-encoding', 'UTF-8', '-proc:none'];
+  const javacFlags = JVM_FLAGS.map((flag) => `-J${flag}`);
   runTool('javac', [...javacFlags, ...classPath, '-d', classes, ...javaSources()]);
-  runTool('java', [...JVM_FLAGS, '-Dfile.encoding=UTF-8', ...classPath, 'Facts', output]);
+  runTool('java', [...JVM_FLAGS, ...classPath, 'Facts', output]);
   return output;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Compares src/schema/avro with Apache Avro's Java classes from Maven Central, on generated schemas, pairs and
- * payloads: what is accepted, the printed text, compatibility, and JSON in both directions. Needs a JDK 17 or newer and
- * Maven. `--count` cases are generated, from `--seed` on; `--seed N --count 1` repeats one.
+ * payloads: what is accepted, the printed text, compatibility, and JSON in both directions. Needs JDK 25 and
+ * Maven 3.10. `--count` cases are generated, from `--seed` on; `--seed N --count 1` repeats one.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -59,7 +59,7 @@ const run = (command: string, args: readonly string[]): unknown =>
 function classPath(): string {
   const jars = ARTIFACTS.map((artifact) => {
     const jar = join(FOLDER, `${artifact.split(':').slice(1).join('-')}.jar`);
-    const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy';
+    const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy';
     if (!existsSync(jar))
       run('mvn', ['-q', '-B', goal, `-Dartifact=${artifact}`, `-DoutputDirectory=${FOLDER}`]);
     return jar;

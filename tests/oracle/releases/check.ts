@@ -1,6 +1,6 @@
 /**
- * Checks the table behind `--as-version` against the jars of each Kafka release from Maven Central. Needs a JDK 17 or
- * newer and Maven. For a release that differs, it prints what the table should hold.
+ * Checks the table behind `--as-version` against the jars of each Kafka release from Maven Central. Needs JDK 25 and
+ * Maven 3.10. For a release that differs, it prints what the table should hold.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -46,7 +46,7 @@ function downloadJars(): void {
     pom,
     `<project><modelVersion>4.0.0</modelVersion>
       <groupId>pyralog</groupId><artifactId>releases</artifactId><version>1</version><packaging>pom</packaging>
-      <build><plugins><plugin><artifactId>maven-dependency-plugin</artifactId><version>3.6.1</version>
+      <build><plugins><plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
         <configuration><artifactItems>${items.join('')}</artifactItems></configuration>
       </plugin></plugins></build></project>`,
   );
