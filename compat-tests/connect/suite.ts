@@ -18,6 +18,7 @@ import { Worker } from './worker';
  */
 export const connectSuite: Suite = {
   name: 'connect',
+  expectedProblems: { 'member-disconnected': 'a case kills the worker, and with it the consumer of a sink' },
   programs: ['java', 'mvn'],
   timeoutMs: 900_000,
   prepare: () => fetchJars('connect'),
