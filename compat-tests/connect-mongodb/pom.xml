@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A worker with Debezium's connector for MongoDB, whose version cannot share a class path with that of ../connect. -->
+<!-- A worker with Debezium's connector for MongoDB, on a class path of its own. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>pyralog</groupId>
@@ -8,9 +8,9 @@
   <packaging>pom</packaging>
 
   <properties>
-    <kafka.version>4.3.1</kafka.version>
-    <debezium.version>3.6.1.Final</debezium.version>
-    <log4j.version>2.25.4</log4j.version>
+    <kafka.version>4.4.0</kafka.version>
+    <debezium.version>3.8.0.Final</debezium.version>
+    <log4j.version>2.26.1</log4j.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -42,7 +42,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>

@@ -8,9 +8,9 @@
   <packaging>pom</packaging>
 
   <properties>
-    <kafka.version>4.3.1</kafka.version>
-    <debezium.version>3.7.1.Final</debezium.version>
-    <log4j.version>2.25.4</log4j.version>
+    <kafka.version>4.4.0</kafka.version>
+    <debezium.version>3.8.0.Final</debezium.version>
+    <log4j.version>2.26.1</log4j.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -52,7 +52,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>
