@@ -46,7 +46,7 @@ export async function buildHarness(): Promise<{ harness: string; tests: string[]
   const list = join(harness, 'tests.txt');
   if (!existsSync(list)) {
     const flags = fastStart(SUITE).map((flag) => `-J${flag}`);
-    await runOk('javac', [...flags, '-proc:none', '-cp', jars(), '-d', harness, ...sources]);
+    await runOk('javac', [...flags, '-cp', jars(), '-d', harness, ...sources]);
     mkdirSync(join(harness, 'META-INF/services'), { recursive: true });
     writeFileSync(
       join(harness, 'META-INF/services/org.junit.jupiter.api.extension.Extension'),
