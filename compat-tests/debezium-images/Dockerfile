@@ -12,6 +12,7 @@ STOPSIGNAL SIGINT
 ENTRYPOINT ["bash", "/postgres.sh"]
 
 FROM debian:bookworm-slim AS connect
+# This release of Debian has no later Java.
 RUN mkdir -p /usr/share/man/man1 && apt-get update && apt-get install -y --no-install-recommends curl openjdk-17-jre-headless
 COPY lib /kafka/libs
 COPY connect.sh /

@@ -8,6 +8,7 @@
   <packaging>pom</packaging>
 
   <properties>
+    <!-- The connector has no release for a later Flink. -->
     <flink.version>2.2.1</flink.version>
     <connector.version>5.0.0-2.2</connector.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -36,7 +37,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>

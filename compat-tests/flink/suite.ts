@@ -27,7 +27,7 @@ export const flinkSuite: Suite = {
   async prepare() {
     await fetchJars(NAME);
     const source = join(sourceFolder(NAME), 'Copy.java');
-    await runOk('javac', ['-proc:none', '-cp', classPath(), '-d', cacheFolder(NAME), source]);
+    await runOk('javac', ['-cp', classPath(), '-d', cacheFolder(NAME), source]);
   },
   run,
 };

@@ -189,7 +189,7 @@ export async function whilePyralogRuns<T>(
 
 export async function compileJava(name: string): Promise<void> {
   await fetchJars('java');
-  const args = ['-cp', join(jarFolder('java'), '*'), '-proc:none', '-d', cacheFolder('moving')];
+  const args = ['-cp', join(jarFolder('java'), '*'), '-d', cacheFolder('moving')];
   const file = join(sourceFolder('moving'), `${name}.java`);
   await runOk('javac', ['-J-XX:TieredStopAtLevel=1', ...args, file], { timeoutMs: JAVA_WITHIN_MS });
 }

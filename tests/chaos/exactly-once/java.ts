@@ -11,7 +11,6 @@ export async function compileInto(folder: string): Promise<void> {
   const sources = PROGRAMS.map((name) => join(sourceFolder('java'), `${name}.java`));
   await runOk('javac', [
     '-J-XX:TieredStopAtLevel=1',
-    '-proc:none',
     '-cp',
     join(jarFolder('java'), '*'),
     '-d',
