@@ -91,8 +91,7 @@ function writePom(project: string, boot: string, artifact: string): void {
     .replace('>pyralog-spring<', `>${artifact}<`)
     .replace('<dependencies>', `<dependencies>${libraries.join('\n')}`);
   const parent = `<groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId><version>${boot}</version><relativePath/>`;
-  // The Spring of the unsupported release cannot read the class files of Java 25.
-  const properties = `<properties><java.version>${boot === BOOT_TOO_OLD ? 17 : 25}</java.version></properties>`;
+  const properties = '<properties><java.version>25</java.version></properties>';
   writeFileSync(
     join(project, 'pom.xml'),
     `<project><modelVersion>4.0.0</modelVersion><parent>${parent}</parent><artifactId>shop</artifactId>${properties}\n${fromPage}</project>\n`,
