@@ -95,6 +95,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: ./.github/actions/maven
       - uses: actions/setup-python@v6
         with:
           python-version: '3.15'

@@ -1,5 +1,5 @@
 name: Toolchains
-description: Installs the languages that .ci/run needs. Maven and a C compiler come with the runner.
+description: Installs the languages that .ci/run needs.
 
 runs:
   using: composite
@@ -20,3 +20,7 @@ runs:
     - uses: actions/setup-python@v6
       with:
         python-version: '3.15'
+    - uses: ./.github/actions/maven
+    # The runner's default GCC does not know C23.
+    - run: sudo update-alternatives --install /usr/bin/gcc gcc /usr/bin/gcc-14 100
+      shell: bash
