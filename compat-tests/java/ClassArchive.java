@@ -35,7 +35,10 @@ public class ClassArchive {
         "offsets.topic.num.partitions=1",
         "group.initial.rebalance.delay.ms=0")).toString();
     StorageTool.execute(new String[] {"format", "--cluster-id=" + Uuid.randomUuid(), "-c", file}, System.out);
-    new KafkaRaftServer(KafkaConfig.fromProps(Utils.loadProps(file), false), Time.SYSTEM).startup();
+    var server = new KafkaRaftServer(KafkaConfig.fromProps(Utils.loadProps(file), false), Time.SYSTEM);
+    server.startup();
+    // The archive is written after the hooks. A thread that links a lambda after that crashes the JVM.
+    Runtime.getRuntime().addShutdownHook(new Thread(server::shutdown));
 
     Map<String, Object> settings = Map.of("bootstrap.servers", broker, "group.id", "g", "auto.offset.reset", "earliest");
     try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
