@@ -16,8 +16,8 @@ interface WasmModule {
   _ZSTD_decompress(into: number, room: number, from: number, sizeBytes: number): number;
 }
 
-/** The memory of WebAssembly never shrinks. */
-const SIZE_BYTES_MAX = 2 << 20;
+/** The memory of WebAssembly never shrinks, so an instance that has needed more is not kept. */
+const KEPT_SIZE_BYTES_MAX = 2 << 20;
 
 const loaded: { module: WasmModule | null } = { module: null };
 
@@ -33,16 +33,17 @@ function load(): WasmModule {
   return module;
 }
 
-/** Returns null if the frames are damaged or too large, or if the library cannot be loaded. */
-export function decompressTolerantly(bytes: Buffer, sizeBytesMax: number): Buffer | null {
+/** Returns null if the frames are damaged or need more room, or if the library cannot be loaded. */
+export function decompressTolerantly(bytes: Buffer, roomBytes: number): Buffer | null {
   try {
     loaded.module ??= load();
   } catch {
     return null;
   }
   const { module } = loaded;
-  const roomBytes = Math.min(sizeBytesMax, SIZE_BYTES_MAX);
-  const pointer = module._malloc(roomBytes + bytes.length);
+  const sizeBytes = roomBytes + bytes.length;
+  if (sizeBytes > KEPT_SIZE_BYTES_MAX) loaded.module = null;
+  const pointer = sizeBytes < 2 ** 31 ? module._malloc(sizeBytes) : 0;
   if (pointer === 0) return null;
   try {
     module.HEAPU8.set(bytes, pointer + roomBytes);

@@ -69,7 +69,9 @@ export function decompressZstd(bytes: Buffer, sizeBytesMax: number, isProduced =
     return decompressFrames(bytes, frames, sizeBytesMax);
   } catch (error) {
     if (isProduced || (error as CompressionError).code !== 'DAMAGED') throw error;
-    const plain = decompressTolerantly(bytes, sizeBytesMax);
+    // The size that a frame announces may be wrong, so its blocks say how much room it needs.
+    const roomBytes = frames.reduce((sum, frame) => sum + frame.contentSizeBytesMax, 0);
+    const plain = decompressTolerantly(bytes, Math.min(roomBytes, sizeBytesMax));
     if (plain === null) throw error;
     return plain;
   }

@@ -34,3 +34,12 @@ test('a client in the same process may use the same package, before and after', 
     expect(Buffer.from(decompress(compress(plain, 3))).equals(plain)).toBe(true);
   }
 });
+
+test('such a frame is read whatever its size, and so is the next', () => {
+  const blocks = Array<Buffer>(3000).fill(
+    Buffer.concat([Buffer.from('082400', 'hex'), Buffer.alloc(1153, 'a')]),
+  );
+  const large = Buffer.concat([beyondWindow.subarray(0, 6), ...blocks, beyondWindow.subarray(6)]);
+  expect(decompressZstd(large, 2 ** 31 - 1).equals(Buffer.alloc(3001 * 1153, 'a'))).toBe(true);
+  expect(readStored()).toHaveLength(1153);
+});
