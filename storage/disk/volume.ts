@@ -8,7 +8,7 @@ const COMMAND_MS_MAX = 5_000;
 
 /**
  * A volume's blocks are counted in fragments, which may be smaller than the reported block size: 256 times
- * smaller on folders shared by Docker Desktop. Newer Node versions report both sizes; with older ones,
+ * smaller on folders shared by Docker Desktop. If the runtime does not report both sizes,
  * Linux's `stat` program is used.
  */
 export class Volume {

@@ -124,7 +124,7 @@ export class Upload {
       this.#pending.push(this.#account({ partition, sizeBytes, ...numbersOf(records) }, outcomes));
       return to;
     } catch (error) {
-      // The batch could not be built, for instance because this version of Node lacks the codec.
+      // The batch could not be built.
       this.fail(error as Error);
       return from;
     }

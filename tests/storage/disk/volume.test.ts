@@ -36,7 +36,7 @@ test('without a fragment size, small blocks are taken for it', async () => {
 
 // Folders that Docker Desktop shares with a container name 1 MiB, and mean 4 KiB.
 const onLinux = process.platform === 'linux' ? test : test.skip;
-onLinux('for large blocks older versions of Node do not name it, but the system does', async () => {
+onLinux('if the runtime does not name it for large blocks, the system does', async () => {
   found({ bsize: 1 << 20 });
   const volume = new Volume(ROOT);
   for (let count = 0; count < 2; count++)
