@@ -34,6 +34,7 @@ import { version } from './version';
 const versionProblem = nodeVersionProblem(process.versions);
 if (versionProblem !== null) {
   process.stderr.write(`pyralog: ${versionProblem}\n`);
+  // Nothing has been opened yet, and the code below may not run on this Node.
   process.exit(1);
 }
 
