@@ -6,13 +6,10 @@ import {
   type StreamsHeartbeatResponse,
   StreamsStatus,
 } from '../coordinator/group/streams/types';
-import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
+import { createAutomatically, mayCreateTopic } from './automatic-topics';
 import { delayed } from './delayed';
 import type { RequestContext } from './handler';
-import { mutationOrigin } from './quota-client';
 
-/** How long a heartbeat waits for the topics. They are created even if this runs out. */
-const createTimeoutMs = 5_000;
 const SHOWN_MAX = 3;
 
 /**
@@ -23,12 +20,8 @@ export function createMissingTopics(
   { missingTopics, status }: StreamsHeartbeatResponse,
   context: RequestContext,
 ): Promise<readonly StatusDetail[]> {
-  const { broker, permissions } = context;
   if (missingTopics.length === 0) return Promise.resolve(status);
-  const { create } = Operation;
-  const forbidden = permissions.sees(create, Resource.cluster, CLUSTER_NAME)
-    ? []
-    : missingTopics.filter(({ name }) => !permissions.may(create, Resource.topic, name));
+  const forbidden = missingTopics.filter(({ name }) => !mayCreateTopic(context.permissions, name));
   if (forbidden.length > 0) {
     const names = forbidden.map(({ name }) => name).join(', ');
     return Promise.resolve(explained(status, `; Unauthorized to CREATE on topics ${names}.`));
@@ -40,15 +33,11 @@ export function createMissingTopics(
     assignments: null,
     configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
   }));
-  return delayed((respond) => {
-    broker.metadata.createTopics(
-      {
-        topics,
-        validateOnly: false,
-        timeoutMs: createTimeoutMs,
-        isAutomatic: true,
-        origin: mutationOrigin(context),
-      },
+  return delayed((respond, protect) => {
+    createAutomatically(
+      topics,
+      context,
+      protect,
       respond((results) => {
         const failed = results
           .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)

@@ -6,8 +6,9 @@ import {
   type MetadataResponse,
   zeroUuid,
 } from '../../../protocol';
-import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
+import { Operation, Resource } from '../../security/authorizer/actions';
 import { isMalformed, requestedTopics } from '../03-metadata';
+import { mayCreateTopic } from '../automatic-topics';
 import { denial } from '../denial';
 import type { RequestContext } from '../handler';
 import { findTopic } from '../topics';
@@ -17,7 +18,7 @@ import { changed, type Guard } from './guard';
 type Response = InputOf<typeof MetadataResponse>;
 type Requested = NonNullable<MetadataRequest['topics']>[number];
 
-const { create, describe } = Operation;
+const { describe } = Operation;
 
 /** Topics that the client may not describe are omitted when it lists all, and rejected when it names them. */
 export const metadataGuard: Guard<MetadataRequest, Response> = (handler) => ({
@@ -63,9 +64,6 @@ function errorOfTopic(requested: Requested, request: MetadataRequest, context: R
   if (name === null) return ErrorCode.NONE;
   const wouldCreate = topic === undefined && request.allowAutoTopicCreation && broker.config.autoCreateTopics;
   const isAllowed =
-    permissions.may(describe, Resource.topic, name) &&
-    (!wouldCreate ||
-      permissions.sees(create, Resource.cluster, CLUSTER_NAME) ||
-      permissions.may(create, Resource.topic, name));
+    permissions.may(describe, Resource.topic, name) && (!wouldCreate || mayCreateTopic(permissions, name));
   return isAllowed ? ErrorCode.NONE : denial(ErrorCode.TOPIC_AUTHORIZATION_FAILED, context);
 }

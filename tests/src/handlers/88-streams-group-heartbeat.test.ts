@@ -1,10 +1,13 @@
 import {
+  CreateAclsRequest,
+  CreateAclsResponse,
   ErrorCode,
   type InputOf,
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
 } from '../../../protocol';
 import { ResourceType } from '../../../src/config/config-entry';
+import { ruleOf } from '../../support/acls';
 import { alterConfigs } from '../../support/configs';
 import { startGroupBroker } from '../../support/groups';
 import { elapse } from '../../support/memory-client';
@@ -95,6 +98,25 @@ test('the status says why a topic cannot be created', async () => {
       ),
     },
   ]);
+});
+
+test('internal topics need the permission Create', async () => {
+  const broker = await startGroupBroker({
+    ...atOnce,
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  });
+  await createTopic(broker, 't');
+  const rules = [
+    'allow ANONYMOUS describe topic h-counts-changelog',
+    'allow other create cluster kafka-cluster',
+  ];
+  await broker.request(CreateAclsRequest, CreateAclsResponse, 3, { creations: rules.map(ruleOf) });
+  await beat(broker, 1, joiningStreams('t', 'g'));
+  const { status } = await beat(broker, 1, { ...joiningStreams('t', 'h'), groupId: 'h' });
+  expect(status![0]!.statusDetail).toMatch(/; Unauthorized to CREATE on topics h-counts-changelog\.$/);
+  const { topicsByName } = broker.broker.services.metadata.image;
+  expect(['g', 'h'].map((id) => topicsByName.has(`${id}-counts-changelog`))).toEqual([true, false]);
 });
 
 test('internal topics count towards controller_mutation_rate', async () => {

@@ -8,6 +8,8 @@ import {
   errorName,
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
+  MetadataRequest,
+  MetadataResponse,
 } from '../../../../protocol';
 import { MemoryClient } from '../../../support/memory-client';
 import { MovingCluster } from '../../../support/moving-cluster';
@@ -119,8 +121,19 @@ describe.each([false, true])(
   },
 );
 
-test('a right that is revoked during a short cut creates no topic', async () => {
-  const cluster = await start();
+/** Requests the metadata of a topic, which creates it. */
+async function describeAt(cluster: MovingCluster, nodeId: number, name: string): Promise<string> {
+  const { topics } = await cluster.request(nodeId, MetadataRequest, MetadataResponse, 9, {
+    topics: [{ name }],
+    allowAutoTopicCreation: true,
+    includeClusterAuthorizedOperations: false,
+    includeTopicAuthorizedOperations: false,
+  });
+  return errorName(topics[0]!.errorCode);
+}
+
+/** Cuts broker 3 off for a moment, and meanwhile revokes the right to create the topic `new`. */
+async function revokeDuringShortCut(cluster: MovingCluster): Promise<void> {
   cluster.cut(3, [1, 2]);
   const remaining = [
     [{ ...TOPIC, resourceName: 'new' }, 'User:other', ALL] as const,
@@ -128,7 +141,28 @@ test('a right that is revoked during a short cut creates no topic', async () => 
   ];
   expect(await allowAt(cluster, 1, remaining)).toBe('NONE');
   cluster.node(1).machine.host.monotonic.after(200, () => cluster.world.network.heal());
+}
+
+test('a right that is revoked during a short cut creates no topic', async () => {
+  const cluster = await start();
+  await revokeDuringShortCut(cluster);
   expect(await createAt(cluster, 3, 'new')).toBe('TOPIC_AUTHORIZATION_FAILED');
+});
+
+test('a right that is revoked during a short cut creates no topic automatically', async () => {
+  const cluster = await start();
+  await revokeDuringShortCut(cluster);
+  expect(await describeAt(cluster, 3, 'new')).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+  await cluster.eventually(() => !cluster.broker(3).services.mayLackGrants());
+  expect(await describeAt(cluster, 3, 'new')).toBe('TOPIC_AUTHORIZATION_FAILED');
+  expect(await describeAt(cluster, 3, 'allowed')).toBe('NONE');
+  expect([...cluster.metadata.image.topicsByName.keys()].sort()).toEqual(['allowed', 't']);
+});
+
+test('a broker that stays cut off sends a client that needs a new topic to another broker', async () => {
+  const cluster = await start();
+  cluster.cut(3, [1, 2]);
+  expect(await describeAt(cluster, 3, 'new')).toBe('LEADER_NOT_AVAILABLE');
 });
 
 test('a right that is revoked while a broker is cut off creates no token for another owner', async () => {
