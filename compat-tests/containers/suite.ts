@@ -77,9 +77,10 @@ const stateOf = (id: string, path: string): Promise<string> =>
   container('inspect', '--format', `{{${path}}}`, id).then((text) => text.trim());
 
 async function triesImage(report: Report): Promise<void> {
-  await report.case('the image has at most 200 MB', async () => {
+  // Node 26 takes 120 MB of this limit.
+  await report.case('the image has at most 212 MB', async () => {
     const sizeBytes = Number(await container('image', 'inspect', '--format', '{{.Size}}', IMAGE));
-    assert.ok(sizeBytes <= 200e6, `${(sizeBytes / 1e6).toFixed(1)} MB`);
+    assert.ok(sizeBytes <= 212e6, `${(sizeBytes / 1e6).toFixed(1)} MB`);
   });
   await report.case('the image has the licenses of all that it contains', async () => {
     const inImage = (script: string) =>
