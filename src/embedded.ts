@@ -503,11 +503,3 @@ export class Broker {
     return this.stop();
   }
 }
-
-// Test runners with their own globals can lack the symbol. Transpiled `await using` then
-// falls back to this one.
-if ((Symbol.asyncDispose as symbol | undefined) === undefined) {
-  Object.defineProperty(Broker.prototype, Symbol.for('Symbol.asyncDispose'), {
-    value: Broker.prototype.stop,
-  });
-}

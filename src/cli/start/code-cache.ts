@@ -1,9 +1,8 @@
 /**
  * Keeps the compiled code of the bundles for the next start, because compiling takes up to half of the startup time.
- * Node's own cache exists only from 22.1 on, lacks the functions that are compiled when they are first called, never
- * deletes a file, and does not check who owns its folder.
+ * Node's own cache lacks the functions that are compiled when they are first called, never deletes a file,
+ * and does not check who owns its folder.
  */
-/// <reference lib="es2024.arraybuffer" />
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { createRequire } from 'node:module';

@@ -31,7 +31,7 @@ const { hrtime } = realProcess;
 const [originS, originNs] = hrtime();
 const originMs = performance.now() - originNs / 1e6;
 
-/** The time of `performance.now()`, which takes half as long again in Node 20. A request reads it several times. */
+/** The time of `performance.now()`, which is slower than `hrtime`. A request reads it several times. */
 export function monotonicMs(): number {
   const time = hrtime();
   return originMs + (time[0] - originS) * 1e3 + time[1] / 1e6;

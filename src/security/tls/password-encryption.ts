@@ -2,7 +2,7 @@
  * The password-based encryption schemes of key stores: PKCS5 (RFC 8018), PKCS12 (RFC 7292), JKS and JCEKS. Node has the
  * ciphers, but reads neither the older schemes nor anything except keys. Libraries for them are asynchronous.
  */
-import { createDecipheriv, createHash, createHmac, hash as hashOnce, pbkdf2Sync } from 'node:crypto';
+import { createDecipheriv, createHmac, hash as hashOnce, pbkdf2Sync } from 'node:crypto';
 import { type Asn1, childrenOf, contentOf, integerOf, isInteger, isSequence, oidOf } from './asn1';
 import { decryptRc2 } from './rc2';
 
@@ -134,17 +134,15 @@ export function decryptionCost(algorithm: Asn1 | undefined): number {
 }
 
 const hash = (digest: string, ...parts: readonly Buffer[]): Buffer =>
-  createHash(digest).update(Buffer.concat(parts)).digest();
+  hashOnce(digest, Buffer.concat(parts), 'buffer');
 
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16();
 
 /** Hashes `start`, then each result, `count` times in all; `suffix` follows the input every time. */
 function hashRepeatedly(digest: string, start: Buffer, count: number, suffix = Buffer.alloc(0)): Buffer {
   let result = start;
-  // Node has this function from 20.12 on. It creates no hash object, which is most of the cost.
-  const isDirect = suffix.length === 0 && typeof hashOnce === 'function';
   for (let done = 0; done < count; done++)
-    result = isDirect ? hashOnce(digest, result, 'buffer') : hash(digest, result, suffix);
+    result = suffix.length === 0 ? hashOnce(digest, result, 'buffer') : hash(digest, result, suffix);
   return result;
 }
 

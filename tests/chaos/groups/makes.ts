@@ -4,11 +4,7 @@ import { programOf } from '../../../compat-tests/go';
 import { javaArguments } from '../../../compat-tests/java/tools';
 import { fetchJars } from '../../../compat-tests/jvm';
 import { installClient } from '../../../compat-tests/kafka-javascript/install';
-import {
-  installPlatformatic,
-  platformaticFolder,
-  platformaticNode,
-} from '../../../compat-tests/platformatic/install';
+import { installPlatformatic, platformaticFolder } from '../../../compat-tests/platformatic/install';
 import { prepareEnvironment, pythonOf } from '../../../compat-tests/python';
 import { cacheFolder } from '../../../compat-tests/suite';
 
@@ -73,7 +69,7 @@ export const makes: Readonly<Record<string, Make>> = {
   platformatic: {
     prepare: installPlatformatic,
     words: (bootstrap) => [
-      platformaticNode(),
+      process.execPath,
       'compat-tests/platformatic/follow.cjs',
       platformaticFolder(),
       bootstrap,
