@@ -514,7 +514,7 @@ function onTwoConnections(scenario: Scenario): Scenario {
 }
 
 const programOf = async (build: string): Promise<string> =>
-  build.endsWith('.js') ? resolve(build) : buildOf(build, 'build');
+  build.endsWith('.js') ? resolve(build) : buildOf(build);
 
 async function main(): Promise<number> {
   checkFlags(process.argv.slice(2));

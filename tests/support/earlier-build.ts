@@ -42,17 +42,13 @@ export async function extractCommit(
 
 /**
  * Builds a commit of this repository with the packages that are installed now. Returns the path of its program.
- * @param script  Up to 0.3.0, `build` also writes the code cache, without which a broker starts more slowly on Node 20.
  * @throws MissingCommitError
  */
-export async function buildOf(
-  commit: string,
-  script: 'build' | 'build:code' = 'build:code',
-): Promise<string> {
+export async function buildOf(commit: string): Promise<string> {
   const hash = await hashOf(commit);
   const folder = resolve('dist/builds', hash.slice(0, 12));
   const inputs = (await runOk('git', ['ls-tree', '--name-only', hash, ...BUILD_INPUTS])).trim().split('\n');
   await extractCommit(hash, folder, inputs);
-  await runOk('npm', ['run', '--silent', '--prefix', folder, script], { timeoutMs: 300_000 });
+  await runOk('npm', ['run', '--silent', '--prefix', folder, 'build:code'], { timeoutMs: 300_000 });
   return join(folder, 'dist/pyralog.js');
 }

@@ -19,7 +19,7 @@ const RELEASE_COMMIT = 'ca564bdb';
 /** Unless `path` names the program of release 0.7.0, builds it when it is first needed. */
 export function earlierProgram(path: string | undefined): () => Promise<string> {
   let program = path;
-  return async () => (program ??= await buildOf(RELEASE_COMMIT, 'build'));
+  return async () => (program ??= await buildOf(RELEASE_COMMIT));
 }
 
 export interface Settings {

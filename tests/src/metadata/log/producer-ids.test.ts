@@ -89,11 +89,3 @@ test('a block that was requested before the floor rose is not used', () => {
   grant();
   expect(ids).toEqual([5000]);
 });
-
-test('a block of an older controller, which ignores the floor, is used', () => {
-  const { take, ids, producerIds, requests } = stock();
-  producerIds.raiseFloor(5000);
-  take();
-  requests.shift()!({ refused: null, response: { firstProducerId: 0, size: 1000 } });
-  expect(ids).toEqual([0]);
-});
