@@ -21,6 +21,8 @@ runs:
       with:
         python-version: '3.15'
     - uses: ./.github/actions/maven
+    - run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
+      shell: bash
     # The runner's default GCC does not know C23.
     - run: sudo update-alternatives --install /usr/bin/gcc gcc /usr/bin/gcc-14 100
       shell: bash
