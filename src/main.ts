@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
+import { write } from './cli/commands/output';
 import { bugNotice } from './cli/parse/bug-report';
 import { completionScript } from './cli/parse/completion';
 import { withoutEmptyOptions } from './cli/parse/empty-options';
@@ -108,7 +109,7 @@ async function runCommandLine(args: readonly string[]): Promise<void> {
       COMPLETION,
       'Print a shell completion script',
       declareCompletion,
-      async ({ shell }) => void process.stdout.write(completionScript(shell, await outline())),
+      async ({ shell }) => void (await write(completionScript(shell, await outline()))),
     )
     .demandCommand(1, 'Missing command, for example: pyralog start')
     .strict()
@@ -148,5 +149,6 @@ const tool = calledTool([process.argv0, ...process.argv.slice(1)]);
 const isBroker = tool?.name === 'kafka-server-start' && /^[^-]/.test(tool.words[0] ?? '');
 if (isBroker) void run(['start', ...tool.words]);
 else if (tool !== null) void toolSide().then(({ runKafkaTool }) => runKafkaTool(tool.name, tool.words));
-else if (commandArgs.join() === '--version') process.stdout.write(`${version}\n`);
+else if (commandArgs.join() === '--version')
+  write(`${version}\n`).catch((error: Error) => explain(error, commandArgs));
 else void run(commandArgs);

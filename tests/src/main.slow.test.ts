@@ -517,3 +517,15 @@ test('without a properties file the default admin port is used if it is free, wi
     expect(await exit).toBe(0);
   }
 });
+
+test.each(['--version', '--help', 'completion bash'])(
+  '%s ends quietly if its reader has gone',
+  async (words) => {
+    const child = spawn(process.execPath, [bundle, ...words.split(' ')], {
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    child.stdout.destroy();
+    const [errors, [code]] = await Promise.all([child.stderr.toArray(), once(child, 'exit')]);
+    expect([errors.join(''), code]).toEqual(['', 0]);
+  },
+);
