@@ -169,7 +169,9 @@ export function checkTls(settings: TlsSettings): void {
         'a certificate in it is signed with SHA-1 or MD5, which is insecure: have it reissued with SHA-256',
       );
     if (/key too small/.test(message))
-      throw new Error('a key in it is too short: create a certificate with an RSA key of at least 2048 bits');
+      throw new Error(
+        'a key in it is too short: create a certificate with an RSA key of at least 2048 bits, or an EC key of at least 256',
+      );
     throw error;
   }
 }
