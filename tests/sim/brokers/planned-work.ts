@@ -11,7 +11,7 @@ import { KafkaJsConsumer } from './kafkajs-consumer';
 import { type KafkaJsHabits, KafkaJsProducer } from './kafkajs-producer';
 import type { Episode } from './plan';
 import type { Scene } from './scene';
-import { CALM_MS_MAX, within } from './within';
+import { CALM_MS_MAX, drains, within } from './within';
 
 const NAME = 'planned';
 const PARTITIONS = 4;
@@ -85,7 +85,10 @@ export const workBesideKafkaJs: Episode = async (scene, nodes) => {
   for (let count = random.between(1, 2); count > 0; count--) await work(scene, nodes);
   await scene.pause(100);
   isOver = true;
-  await within(scene, playing, () => 'the calls of the KafkaJS producers end');
+  // An idempotent producer that does not await its calls can queue them faster than it compresses them.
+  const acknowledgedCount = (): number =>
+    producers.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0);
+  await drains(scene, playing, acknowledgedCount, () => 'the calls of the KafkaJS producers end');
 
   const reading = new KafkaJsConsumer(scene, 'kafkajs-consumer').readAll(NAME, PARTITIONS);
   await within(scene, reading, () => `${NAME} is read`);

@@ -14,6 +14,17 @@ export async function within(scene: Scene, work: Promise<unknown>, what: () => s
   check(isDone === true, () => `progress: not within ${CALM_MS_MAX} ms of calm: ${what()}`);
 }
 
+/** For a queue, whose length has no bound: it must not stand still for as long as one operation may take. */
+export async function drains(
+  scene: Scene,
+  work: Promise<unknown>,
+  doneCount: () => number,
+  what: () => string,
+): Promise<void> {
+  for (let before = doneCount(); (await ends(scene, work, CALM_MS_MAX)) !== true; before = doneCount())
+    check(doneCount() > before, () => `progress: none in ${CALM_MS_MAX} ms of calm: ${what()}`);
+}
+
 /** The stricter bound on the time for which a service may be unavailable. */
 export async function inTime(
   scene: Scene,
