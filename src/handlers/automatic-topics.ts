@@ -1,5 +1,6 @@
 /** Creates the topics that a client needs, but has not requested with CreateTopics. */
 
+import { notCreated, timedOut } from '../metadata/controller/changes';
 import type { CreatableTopic, CreatedTopic } from '../metadata/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import { everyRight, type Permissions } from '../security/authorizer/permissions';
@@ -15,8 +16,8 @@ export const mayCreateTopic = (permissions: Permissions, name: string): boolean 
   permissions.may(Operation.create, Resource.topic, name);
 
 /**
- * Creates only the topics that the controller's ACLs allow, because this broker may have missed a revocation. The others get no
- * result, so the client finds them missing and repeats its request.
+ * Creates only the topics that the controller's ACLs allow, because this broker may have missed a revocation. A denied topic
+ * gets no result, so the client finds them missing and repeats its request.
  */
 export function createAutomatically(
   topics: readonly CreatableTopic[],
@@ -37,8 +38,10 @@ export function createAutomatically(
     if (allowed.length === 0) done([]);
     else broker.metadata.createTopics(request, protect(done));
   };
-  const onCaughtUp = (isCurrent: boolean): void =>
-    create(topics.filter(({ name }) => isCurrent && mayCreateTopic(permissions, name)));
+  const onCaughtUp = (isCurrent: boolean): void => {
+    if (isCurrent) create(topics.filter(({ name }) => mayCreateTopic(permissions, name)));
+    else done(topics.map((topic) => notCreated(topic, timedOut)));
+  };
   if (permissions === everyRight) create(topics);
   else broker.metadata.catchUp(TIMEOUT_MS, protect(onCaughtUp), true);
 }

@@ -295,6 +295,6 @@ export const changes: ReadonlyMap<string, Change<unknown, unknown>> = new Map(
   ).map((change) => [change.name, change]),
 );
 
-function notCreated({ name }: { readonly name: string }, why: Result): CreatedTopic {
+export function notCreated({ name }: { readonly name: string }, why: Result): CreatedTopic {
   return { name, ...why, topicId: zeroUuid, numPartitions: -1, replicationFactor: -1 };
 }

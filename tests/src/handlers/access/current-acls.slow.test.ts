@@ -162,7 +162,11 @@ test('a right that is revoked during a short cut creates no topic automatically'
 test('a broker that stays cut off sends a client that needs a new topic to another broker', async () => {
   const cluster = await start();
   cluster.cut(3, [1, 2]);
+  const { monotonic } = cluster.node(3).machine.host;
+  const startMs = monotonic.nowMs();
   expect(await describeAt(cluster, 3, 'new')).toBe('LEADER_NOT_AVAILABLE');
+  // The wait for the controller would time out after five simulated seconds.
+  expect(monotonic.nowMs() - startMs).toBeLessThan(5_000);
 });
 
 test('a right that is revoked while a broker is cut off creates no token for another owner', async () => {
