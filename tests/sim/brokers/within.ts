@@ -4,6 +4,7 @@ import type { Scene } from './scene';
 
 export const CALM_MS_MAX = 30_000;
 export const PROGRESS_MS_MAX = 10_000;
+const POLL_MS = 1_000;
 
 const ends = (scene: Scene, work: Promise<unknown>, limitMs: number): Promise<unknown> =>
   Promise.race([work.then(() => true), scene.pause(limitMs)]);
@@ -21,8 +22,11 @@ export async function drains(
   doneCount: () => number,
   what: () => string,
 ): Promise<void> {
-  for (let before = doneCount(); (await ends(scene, work, CALM_MS_MAX)) !== true; before = doneCount())
-    check(doneCount() > before, () => `progress: none in ${CALM_MS_MAX} ms of calm: ${what()}`);
+  let stalledMs = 0;
+  for (let before = doneCount(); (await ends(scene, work, POLL_MS)) !== true; before = doneCount()) {
+    stalledMs = doneCount() > before ? 0 : stalledMs + POLL_MS;
+    check(stalledMs < CALM_MS_MAX, () => `progress: none in ${CALM_MS_MAX} ms of calm: ${what()}`);
+  }
 }
 
 /** The stricter bound on the time for which a service may be unavailable. */
