@@ -17,7 +17,7 @@ export const mayCreateTopic = (permissions: Permissions, name: string): boolean 
 
 /**
  * Creates only the topics that the controller's ACLs allow, because this broker may have missed a revocation. A denied topic
- * gets no result, so the client finds them missing and repeats its request.
+ * gets no result, so the client finds it missing and repeats its request.
  */
 export function createAutomatically(
   topics: readonly CreatableTopic[],
