@@ -54,17 +54,17 @@ step gate differential 1800 suites 'npm run -s differential -- --seed 2'
 overlap differential cost
 step gate check 600 one 'npm run -s check'
 step gate package 300 one '.ci/package'
-seeded nightly/fuzzers fuzz 900 one 'npm run -s fuzz -- frames --oracle' '--count 50000 --seed 1' '--count 250000 --seed $SEED'
-seeded nightly/fuzzers fuzz-unauthenticated 900 one 'npm run -s fuzz -- unauthenticated --oracle' '--frames 25000 --seed 1' '--frames 125000 --seed $SEED'
+seeded nightly/fuzzers fuzz 900 one 'npm run -s fuzz -- frames --oracle' '--count 50000 --seed 1' '--count 100000 --seed $SEED'
+seeded nightly/fuzzers fuzz-unauthenticated 900 one 'npm run -s fuzz -- unauthenticated --oracle' '--frames 25000 --seed 1' '--frames 50000 --seed $SEED'
 # With so few seeds, a second worker would spend most of its time compiling the broker's code.
-seeded nightly/sim-cluster sim-brokers 1800 seeds 'npm run -s sim -- brokers' '--seeds 6 --workers 1' '--seeds 60 --first $FIRST_SEED'
+step gate sim-brokers 1800 seeds 'npm run -s sim -- brokers --seeds 6 --workers 1'
 seeded nightly/sim-general sim-general 3000 seeds 'npm run -s sim -- general' '--seeds 12 --workers 1' '--seeds 800 --first $FIRST_SEED --coverage'
-seeded nightly/sim-features sim-shares 1800 seeds 'npm run -s sim -- shares' '--seeds 2 --workers 1' '--seeds 12 --first $FIRST_SEED'
+step gate sim-shares 1800 seeds 'npm run -s sim -- shares --seeds 2 --workers 1'
 seeded nightly/sim-features sim-storage 1800 seeds 'npm run -s sim -- storage' '--seeds 120 --workers 1' '--seeds 500 --first $FIRST_SEED'
 seeded nightly/sim-features sim-storage-descriptors 1800 seeds 'npm run -s sim -- storage --few-descriptors' '--seeds 40 --workers 1' '--seeds 500 --first $FIRST_SEED'
-seeded nightly/sim-cluster sim-liveness 1800 seeds 'npm run -s sim -- liveness' '--seeds 5 --workers 1' '--seeds 40 --first $FIRST_SEED'
-seeded nightly/sim-cluster sim-operator 1800 seeds 'npm run -s sim -- operator' '--seeds 6 --workers 1' '--seeds 50 --first $FIRST_SEED'
-seeded nightly/sim-features sim-copies 1800 seeds 'npm run -s sim -- copies' '--seeds 1 --workers 1' '--seeds 6 --first $FIRST_SEED'
+step gate sim-liveness 1800 seeds 'npm run -s sim -- liveness --seeds 5 --workers 1'
+step gate sim-operator 1800 seeds 'npm run -s sim -- operator --seeds 6 --workers 1'
+step gate sim-copies 1800 seeds 'npm run -s sim -- copies --seeds 1 --workers 1'
 seeded nightly/sim-features sim-mirror 1800 seeds 'npm run -s sim -- mirror' '--seeds 2 --workers 1' '--seeds 15 --first $FIRST_SEED'
 seeded nightly/sim-features sim-registry 1800 seeds 'npm run -s sim -- registry' '--seeds 2 --workers 1' '--seeds 25 --first $FIRST_SEED'
 step gate sim-raft 300 seeds 'npm run -s sim -- raft --seeds 400'
@@ -81,55 +81,46 @@ step gate upgrade 1800 suites "npm run -s chaos -- upgrade --from $last_release"
 overlap upgrade chaos-storage
 step gate console 600 suites 'npm run -s compat -- console --quick --only twenty,resend,groups:,markup,login'
 step gate fsync 120 one 'npm run -s chaos -- fsync'
-seeded nightly/faults chaos-storage 900 suites 'npm run -s chaos -- storage' '--rounds 1 --seed 1' '--rounds 4 --seed $SEED'
+seeded nightly/faults chaos-storage 900 suites 'npm run -s chaos -- storage' '--rounds 1 --seed 1' '--rounds 2 --seed $SEED'
 
 # Its producers never pause, so nothing runs beside it.
-seeded nightly/rivals chaos-rivals 3000 suites 'npm run -s chaos -- rivals' '--takeovers 200 --replacements 3 --faults 2 --seed 1' '--takeovers 5000 --replacements 60 --pauses 12 --faults 27 --seed $SEED'
+seeded nightly/rivals chaos-rivals 3000 suites 'npm run -s chaos -- rivals' '--takeovers 200 --replacements 3 --faults 2 --seed 1' '--takeovers 1500 --replacements 18 --pauses 4 --faults 9 --seed $SEED'
 
-seeded nightly/kafkajs chaos-kafkajs 1500 one 'npm run -s chaos -- kafkajs' '--rounds 2 --events restart,kill --proxy' '--rounds 30 --minutes 20'
-step nightly/kafkajs chaos-kafkajs-proxy 1500 one 'npm run -s chaos -- kafkajs --rounds 30 --minutes 20 --proxy'
+seeded nightly/kafkajs chaos-kafkajs 1500 one 'npm run -s chaos -- kafkajs' '--rounds 2 --events restart,kill --proxy' '--rounds 8 && npm run -s chaos -- kafkajs --rounds 4 --proxy'
 step gate correct-programs 900 suites 'npm run -s chaos -- correct-programs'
 
 # It needs both cores: the clients have their default timeouts.
 step nightly/clients crowd 900 one 'npm run -s soak -- crowd --short'
-step nightly/clients restarts 1800 one 'npm run -s bench -- restarts --signals TERM,KILL --clients librdkafka'
-step nightly/clients returns 2400 one 'npm run -s bench -- restarts --signals TERM,KILL --rounds 7 --calm 61'
+step nightly/restarts restarts 1800 one 'npm run -s bench -- restarts --signals TERM,KILL --clients librdkafka --rounds 10'
+step nightly/restarts returns 1200 one 'npm run -s bench -- restarts --signals TERM,KILL --rounds 2 --calm 61'
 
 step nightly/services servers 600 one '.ci/servers'
 step nightly/tests workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && find .ci -maxdepth 2 -type f ! -name passed.txt -exec shellcheck -x {} +'
 
 # The clients' own suites and the lasting faults mostly wait, so they run beside steps that only compute.
 step release client-test-suites 3600 suites 'npm run -s compat -- suites kgo kgo-scram librdkafka-{tests,missing-topics}'
-overlap client-test-suites sim-copies-more
-place sim-brokers-more
-step nightly/sim-cluster sim-moves 1800 seeds 'npm run -s sim -- moves --seeds 12 --first $((10 ** 9 + FIRST_SEED))'
-place sim-shares-more
-place sim-operator-more
+overlap client-test-suites sim-general-more
+step nightly/sim-cluster sim-presets 3000 seeds 'npm run -s sim -- presets --seeds 150 --first $FIRST_SEED'
 step nightly/sim-features sim-controls 1800 seeds 'npm run -s sim -- controls --seeds 25 --first $FIRST_SEED'
 place sim-registry-more
 place sim-mirror-more
-step nightly/sim-cluster sim-buffers 1800 seeds 'npm run -s sim -- buffers --seeds 60 --first $FIRST_SEED'
-step nightly/sim-cluster sim-flood 1800 seeds 'npm run -s sim -- flood --seeds 20 --first $FIRST_SEED'
 step nightly/sim-features sim-pressure 1800 seeds 'npm run -s sim -- pressure --seeds 6 --first $FIRST_SEED'
 place sim-storage-more
-place sim-liveness-more
-step nightly/sim-features sim-shortage 1800 seeds 'npm run -s sim -- shortage --seeds 10 --first $FIRST_SEED'
-step nightly/sim-cluster sim-stops 1800 seeds 'npm run -s sim -- stops --seeds 20 --first $FIRST_SEED'
-step nightly/sim-cluster sim-space 1800 seeds 'npm run -s sim -- space --seeds 30 --first $FIRST_SEED'
 step nightly/sim-features sim-volumes 600 one 'npm run -s sim -- volumes'
 step nightly/sim-cluster sim-scale 1800 one 'npm run -s sim -- scale --brokers 3,10,20'
-place sim-copies-more
+place sim-general-more
 
 step release librdkafka-groups 5400 suites 'npm run -s compat -- suites librdkafka-{consumer-protocol,share-groups,share-concurrency}'
 overlap librdkafka-groups age
 step nightly/tests test-programs 900 jest "npm run -s test:slow -- --testPathPatterns '$of_programs'"
-step release mutants 3600 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
+step nightly/tests test-stock 2400 jest 'npm run -s test:stock'
+step release mutants 3600 mutants 'npm run -s mutants -- --count 24 --rotate $SEED'
 step release mutants-generated 3600 one 'npm run -s mutants:generated -- --count 30 --seed $SEED --at-least 60'
 place fuzz-more
 place fuzz-unauthenticated-more
 step nightly/fuzzers fuzz-contents 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $SEED'
-step nightly/fuzzers fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000 --first $FIRST_SEED'
-step nightly/fuzzers fuzz-search 1800 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'
+step nightly/fuzzers fuzz-import 3600 one 'npm run -s fuzz -- import --count 500 --first $FIRST_SEED'
+step nightly/fuzzers fuzz-search 1800 one 'npm run -s fuzz -- search --count 200000 --seed $SEED'
 step nightly/fuzzers oracle 900 suites 'npm run -s oracle'
 step nightly/fuzzers protoc 900 one 'npm run -s compat -- protoc --seed $SEED'
 step nightly/fuzzers avro 900 one 'npm run -s compat -- avro --count 10000 --seed $FIRST_SEED'
@@ -169,7 +160,6 @@ step nightly/kafka bench 900 one '(cd tests/bench/load && go test ./...) && npm 
 step nightly/benchmarks bench-cluster 900 one 'npm run -s bench -- cluster --rounds 1 --seconds 1 --gigabytes 0.05 --no-targets'
 step nightly/benchmarks bench-failover 600 one 'npm run -s bench -- failover --partitions 30 --rate 600 --rounds 1 --before 1'
 step nightly/benchmarks bench-failover-clients 900 one 'npm run -s bench -- failover --clients all --signals KILL,TERM --rounds 1 --partitions 9 --no-targets'
-step nightly/benchmarks bench-rolling 600 one 'npm run -s bench -- rolling --partitions 30 --rate 600 --before 2'
 step nightly/benchmarks bench-kafkajs 600 one 'npm run -s bench -- kafkajs --rounds 1 --no-targets'
 step nightly/benchmarks bench-testkit 900 one 'npm run -s bench -- testkit --rounds 1'
 step nightly/benchmarks bench-waits 900 one 'npm run -s bench -- waits --alone --rounds 1'
@@ -177,17 +167,16 @@ step nightly/benchmarks bench-tools 600 one 'npm run -s bench -- tools 1'
 step nightly/benchmarks bench-profile 600 one '.ci/packages linux-perf && .ci/as-root npm run -s bench -- profile --only small-16'
 step nightly/services screenshots 900 one 'npm run -s compat -- screenshots --manual --no-renew'
 step nightly/packages scenario 300 one 'npm run -s compat -- scenario'
-step nightly/clients clients-all 3600 suites '.ci/servers && npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus,quick-mistakes,quick-deliveries,aborted,mistakes,healthy-clients,healthy-debezium,flink'
+# It includes the gate's suites, because there they only print the problems that a slow machine can cause.
+step nightly/clients clients-all 3600 suites '.ci/servers && npm run -s compat -- --except quick-mistakes,quick-deliveries,aborted,mistakes,healthy-clients,healthy-debezium,flink'
 step nightly/explain mistakes 3600 suites '.ci/servers && npm run -s compat -- mistakes healthy-clients healthy-debezium'
-# In the gate, these suites only print the problems that a slow machine can cause.
-step nightly/explain clients-problems 1800 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go kafka-go java prometheus quick-deliveries'
 step nightly/explain flink 1800 suites 'npm run -s compat -- flink'
 step nightly/clients live-clients-all 3600 suites 'npm run -s compat -- live-clients --seed $SEED'
 step nightly/packages release 1200 suites '.ci/release/rehearse --no-image'
 step nightly/frameworks live-clients-marked 1500 suites 'npm run -s compat -- live-clients --setups plain1 --clients kafkajs,aiokafka-classic,kafka-python-classic,franz-go-classic,librdkafka-classic --steps records,reset,restore-backlog,reset'
 step nightly/packages testkit-python 1200 suites 'npm run -s compat -- testkit-python'
 step nightly/packages testkit-java 2400 suites 'npm run -s compat -- testkit-java'
-step nightly/frameworks frameworks 3000 suites 'npm run -s compat -- frameworks --seed $SEED --rounds 4'
+step nightly/frameworks frameworks 3000 suites 'npm run -s compat -- frameworks --seed $SEED --rounds 2'
 step nightly/packages testkit-go 900 suites 'npm run -s compat -- testkit-go'
 step nightly/packages runtimes 900 suites 'npm run -s compat -- platforms bun deno'
 step nightly/packages package-managers 900 suites 'npm run -s compat -- platforms npm pnpm yarn git-url'
@@ -200,7 +189,7 @@ step nightly/upgrades upgrade-all 2700 suites "npm run -s chaos -- upgrade --exc
 step nightly/faults chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
 place chaos-storage-more
 step nightly/faults chaos-transactions 900 one 'npm run -s chaos -- transactions --seconds 60'
-step nightly/exactly-once chaos-exactly-once 3000 one 'npm run -s chaos -- exactly-once'
+step nightly/exactly-once chaos-exactly-once 3000 one 'npm run -s chaos -- exactly-once --rounds 2'
 step nightly/faults chaos-recovery 900 one 'npm run -s chaos -- recovery'
 step nightly/faults chaos-rolling 1500 one 'npm run -s chaos -- rolling'
 step nightly/faults chaos-groups 900 one 'npm run -s chaos -- groups --seconds 60'

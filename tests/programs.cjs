@@ -25,11 +25,6 @@ const COMMANDS = {
       build: true,
       about: "hangs of librdkafka's transactions and pauses of consumers in rolling restarts",
     },
-    rolling: {
-      file: 'tests/bench/cluster/rolling.ts',
-      build: true,
-      about: "a rolling restart under Kafka's Java producer, beside Apache Kafka",
-    },
     kafkajs: {
       file: 'tests/bench/cluster/kafkajs.ts',
       build: true,
@@ -89,10 +84,14 @@ const COMMANDS = {
       file: 'tests/sim/general-sim.ts',
       about: 'whole brokers with every feature switched on at random',
     },
+    presets: {
+      file: 'tests/sim/presets-sim.ts',
+      about: 'whole brokers, with a preset that the seed chooses',
+    },
     moves: {
       file: 'tests/sim/brokers-sim.ts',
       args: ['--first', '1000000000'],
-      about: 'the same while replicas move',
+      about: 'whole brokers while replicas move',
     },
     shares: { file: 'tests/sim/shares-sim.ts', about: 'the same with share groups' },
     buffers: {

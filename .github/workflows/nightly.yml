@@ -61,16 +61,3 @@ jobs:
           node-version: 26
       # The libraries inside the bundles are development dependencies.
       - run: npm audit --package-lock-only --include=dev --include=optional
-
-  stock-jest:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 26
-      - run: npm ci
-      - run: npm run test:stock

@@ -19,8 +19,15 @@ function programsWithoutStep(steps: string): readonly string[] {
   );
 }
 
+/** Read as text, because importing the table would load the whole broker. */
+const presets = Array.from(
+  readFileSync('tests/sim/brokers/presets.ts', 'utf8').matchAll(/\{ name: '(\w+)', turns: [1-9]/g),
+  ([, name]) => `npm run -s sim -- ${name} `,
+);
+
 const steps =
-  readFileSync('.ci/steps.sh', 'utf8') + readFileSync('.ci/containers', 'utf8').replaceAll('\n', ' ');
+  readFileSync('.ci/steps.sh', 'utf8').replace('npm run -s sim -- presets ', `$& ${presets.join('')}`) +
+  readFileSync('.ci/containers', 'utf8').replaceAll('\n', ' ');
 
 test('every program has a step', () => {
   expect(programsWithoutStep(steps)).toEqual(STARTED_BY_OTHERS);
