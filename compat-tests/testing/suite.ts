@@ -1,53 +1,28 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { freePort } from '../../tests/support/ports';
 import { startBroker } from '../broker';
-import { fetchJars, jarFolder } from '../jvm';
 import { run, runOk } from '../process';
-import { cacheFolder, type Suite } from '../suite';
+import type { Suite } from '../suite';
 
-const NAME = 'testing';
-
-/** The JUnit example of docs/start/other-languages.md, and how librdkafka reacts to injected faults. */
+/** How librdkafka reacts to injected faults. */
 export const testingSuite: Suite = {
-  name: NAME,
+  name: 'testing',
   expectedProblems: {
-    'offset-out-of-range': 'a reset takes records away under a consumer',
+    'offset-out-of-range': 'it injects that error',
     'topic-authorization-failed': 'it injects that error',
   },
-  programs: ['java', 'javac', 'mvn', 'kcat'],
+  programs: ['kcat'],
   timeoutMs: 240_000,
-  prepare: async () => {
-    await fetchJars(NAME);
-  },
+  prepare: async () => {},
   run: async ({ report }) => {
     const adminPort = await freePort();
     const broker = await startBroker(['--admin-port', String(adminPort), '--test-controls']);
-    const page = readFileSync('docs/start/other-languages.md', 'utf8')
-      .replaceAll('localhost:9644', `127.0.0.1:${adminPort}`)
-      .replaceAll('localhost:9092', broker.bootstrap);
-    const folder = join(cacheFolder(NAME), 'examples');
-    mkdirSync(folder, { recursive: true });
-    const example = (name: string): string => {
-      const text = new RegExp(`<!-- example: ${name} -->\n\`\`\`\\w+\n([\\s\\S]*?)\`\`\``).exec(page)![1]!;
-      writeFileSync(join(folder, name), text);
-      return name;
-    };
-    const at = { cwd: folder, timeoutMs: 120_000 };
     const fault = async (api: string, error: string, times: number): Promise<void> => {
       const body = JSON.stringify({ api, error, times });
       const response = await fetch(`http://127.0.0.1:${adminPort}/test/fault`, { method: 'POST', body });
       if (!response.ok) throw new Error(await response.text());
     };
 
-    await report.case('JUnit', async () => {
-      const jars = join(jarFolder(NAME), '*');
-      await runOk('javac', ['-cp', jars, '-d', 'classes', example('OrdersTest.java')], at);
-      const main = ['-cp', jars, 'org.junit.platform.console.ConsoleLauncher', 'execute'];
-      const chosen = ['--class-path', 'classes', '--select-class', 'OrdersTest', '--fail-if-no-tests'];
-      await runOk('java', [...main, ...chosen], at);
-    });
     await report.case(
       'librdkafka sends again after an error that passes, and reports one that stays',
       async () => {

@@ -19,7 +19,7 @@ beforeAll(() => {
 afterAll(() => folder.remove());
 
 test('they pass, leave no handle open, and jest ends by itself', () => {
-  expect([...examples.keys()]).toEqual(['alone.test.ts', 'retention.test.ts']);
+  expect([...examples.keys()]).toEqual(['alone.test.ts']);
   const transform = join(__dirname, '../support/esbuild-transform.cjs');
   folder.write(
     'jest.config.json',
@@ -40,7 +40,7 @@ test('they pass, leave no handle open, and jest ends by itself', () => {
     readonly numTotalTests: number;
     readonly openHandles: readonly unknown[];
   };
-  expect(result).toMatchObject({ numPassedTests: 2, numTotalTests: 2, openHandles: [] });
+  expect(result).toMatchObject({ numPassedTests: 1, numTotalTests: 1, openHandles: [] });
 });
 
 test('their types hold', () => {

@@ -33,8 +33,8 @@ test('the programs in tests/README.md match the output of `npm run docs`', () =>
   expectGeneratedPart('tests/README.md', 'programs', renderPrograms());
 });
 
-test('the clients in docs/guides/test-reset.md match the output of `npm run docs`', () => {
-  expectGeneratedPart('docs/guides/test-reset.md', 'clients', renderLiveClients());
+test('the clients in docs/reference/test-resets.md match the output of `npm run docs`', () => {
+  expectGeneratedPart('docs/reference/test-resets.md', 'clients', renderLiveClients());
 });
 
 test('the defaults in docs/operate/configuration.md match the output of `npm run docs`', () => {

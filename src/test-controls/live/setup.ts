@@ -3,7 +3,7 @@
  * test that created it. The brokers start in a setup, and a test begins with `begin-test`. Until that is first used,
  * each `reset` or `restore` begins one. A setup declares its topics until it is released and its clients have stopped.
  *
- * See docs/guides/test-isolation.md.
+ * See docs/reference/test-resets.md.
  */
 import type { MetadataImage, TopicImage } from '../../metadata/types';
 import type { ClientActivity } from '../../telemetry/client-activity';
