@@ -1,7 +1,7 @@
 /**
  * Encodes and decodes any message in any version. The first use of a version compiles it into straight-line
  * functions (`compile-read.ts`, `compile-write.ts`), which stay with the message. One closure per field takes
- * 2 to 2.5 times as long to decode, for small and large messages alike (Node 20).
+ * several times as long to decode, for small and large messages alike (Node 26).
  */
 import { AssertionError } from 'node:assert/strict';
 import { assert } from '../src/base/assert';

@@ -20,7 +20,6 @@ export function logConfigOf(
   // Compaction skips the newest segment, so records must not stay there longer than `max.compaction.lag.ms`.
   const { compact } = config.cleanupPolicies;
   const ageMsMax = compact ? Math.min(config.segmentMs, config.maxCompactionLagMs) : config.segmentMs;
-  // One literal: in Node 20, a spread that adds a key gives each log's settings a hidden class of their own.
   return {
     segmentSizeBytesMax: config.segmentSizeBytes,
     segmentAgeMsMax: ageMsMax - (jitterMs > 0 ? random.below(jitterMs) : 0),

@@ -67,7 +67,7 @@ export class BrokerProcess {
     if (options.logFile === undefined) rmSync(logFile);
     this.child = spawn(program!, [...args, ...options.args], {
       stdio: ['ignore', this.#logFd, this.#logFd, ...(options.ipc ? (['ipc'] as const) : [])],
-      // Brokers in tests trust only the tests' certificates, and Node 20 takes 0.1 s to read the machine's.
+      // Brokers in tests trust only the tests' certificates, and reading the machine's makes each start slower.
       env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...options.env },
       cwd: options.cwd,
     });
