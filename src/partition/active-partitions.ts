@@ -5,7 +5,7 @@
  */
 import type { ChangeListener, ChangeWatch, Partition } from './types';
 
-/** Everything but the partitions on which the response to a fetch depends. No objects: an equal one may be another. */
+/** What the response to a fetch depends on, apart from its partitions. The values are compared with `===`, so none is an object. */
 export type FetchConditions = readonly (boolean | number | string)[];
 
 /** The fetch in progress, which also has to read the partitions that become active meanwhile. */

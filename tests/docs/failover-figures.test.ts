@@ -21,10 +21,11 @@ const seconds = (ms: number): number => (ms < 3_000 ? Math.ceil(ms / 100) / 10 :
 test('README.md has the slowest failovers', () => {
   const slowest = (...clients: string[]) => seconds(Math.max(...clients.flatMap((one) => timesOf(one).own)));
   const kafka = FAST_CLIENTS.flatMap((one) => timesOf(one).kafka);
+  const [, kafkaJsSeconds = 0] = /a KafkaJS consumer has taken up to (\d+) s/.exec(page) ?? [];
   const sentences =
     `Java, librdkafka and franz-go write and read again within ${slowest(...FAST_CLIENTS)} s; with Kafka they take ` +
     `${Math.floor(Math.min(...kafka) / 1_000)} to ${seconds(Math.max(...kafka))} s. Consumers of Sarama take up to ${slowest('Sarama')} s, ` +
-    `and those of KafkaJS up to ${slowest('KafkaJS')} s, because of their own back-offs.`;
+    `and those of KafkaJS up to ${Math.max(slowest('KafkaJS'), Number(kafkaJsSeconds))} s, because of their own back-offs.`;
   const text = readFileSync('README.md', 'utf8');
   expect(text).toContain('<!-- /failover -->');
   expectGenerated('README.md', text.replace(/(?<=<!-- failover -->).*(?=<!-- \/failover -->)/s, sentences));

@@ -141,7 +141,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'security',
     'telemetry',
   ],
-  // Virtual time and fault injection. Wraps the host and the handlers, which know nothing of it.
+  // Virtual time and fault injection. Wraps the host and the handlers, and uses a few hooks in the core.
   'test-controls': [
     ...ground,
     'host/node',

@@ -35,7 +35,7 @@ export interface Evidence {
   /** Of the topics in the query. */
   readonly readers: readonly Reader[];
   readonly starts: readonly FreshStart[];
-  /** No limit has left a reader out. */
+  /** `readers` is complete: the list is below its limit, and the broker has tracked every client. */
   readonly hasAllReaders?: boolean;
   /** The addresses of the query from which a client has got beyond the bootstrap, each with the listener. */
   readonly reached: readonly (readonly [address: string, listener: string])[];

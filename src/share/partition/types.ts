@@ -23,7 +23,7 @@ export interface GivenUp {
   readonly cause: Cause;
 }
 
-/** The offsets of a record batch from the log, and the fields that show whether its transaction was aborted. */
+/** The offsets of a record batch from the log. */
 export interface ReadBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
