@@ -73,14 +73,8 @@ const libraries = {
     const { Consumer, Producer } = installed('@platformatic/kafka');
     const { name } = application;
     const options = { clientId: name, bootstrapBrokers };
-    let current;
-    application.restart = () => {
-      current.close(true).catch(console.error);
-      consume();
-    };
     async function consume() {
       const consumer = new Consumer({ ...options, groupId: name }).on('error', console.error);
-      current = consumer;
       try {
         const from = { mode: 'committed', fallbackMode: 'earliest' };
         for await (const message of await consumer.consume({ topics: [name], autocommit: false, ...from })) {
@@ -94,8 +88,7 @@ const libraries = {
         console.error(name, error.message);
       }
       await consumer.close(true).catch(console.error);
-      await delay(100);
-      if (current === consumer) consume();
+      setTimeout(consume, 100);
     }
     consume();
     const producer = new Producer(options);
@@ -108,7 +101,6 @@ function start(application, brokers) {
   return {
     send: (value) => send(value).catch(application.failureOf('producer')),
     resume: () => application.resume(),
-    restart: () => application.restart(),
   };
 }
 
@@ -118,6 +110,6 @@ createInterface(process.stdin)
     const [name = '', command, ...args] = line.split(' ');
     if (command === 'start') applications.set(name, start(new Application(name), args[1].split(',')));
     else if (command === 'send') applications.get(name).send(args[0]);
-    else applications.get(name)[command]();
+    else applications.get(name).resume();
   })
   .on('close', () => process.exit());

@@ -6,7 +6,6 @@
  *   NAME start CLIENT BOOTSTRAP
  *   NAME send VALUE
  *   NAME resume                   the handler blocks on each new value that begins with "pause" until this command
- *   NAME restart                  replaces the consumer; only for @platformatic/kafka
  *
  * It prints events, and logs to standard error:
  *

@@ -40,9 +40,6 @@ async function loseCluster(
 ): Promise<void> {
   const backlogs = await scenario.saveWithBacklog(save, random.pick(LOST_COUNTS));
   await scenario.brokers.kill();
-  // As the manual advises: this client would repeat a rejected commit after it has rejoined, and overwrite the restored offset.
-  for (const application of scenario.applications)
-    if (application.client.name === 'platformatic') application.command('restart');
   assert.match(await repair(), /may get records twice.*without a group/s);
   await scenario.brokers.start();
   await scenario.sendAfterLoss(random.pick(REFILL_COUNTS));

@@ -1,7 +1,7 @@
 /**
  * Leads a group member back into its group after the data has gone back in time, which ends every membership (see
  * `coordinator/group/rewound-members.ts`). No connection outlives that either. So a client that has joined on its
- * current connection gets exactly Kafka's responses, as do all clients of a cluster that has not gone back recently.
+ * current connection, and has read its offsets, gets exactly Kafka's responses, as do all clients of a cluster that has not gone back recently.
  */
 import {
   ErrorCode,
@@ -16,9 +16,9 @@ import type { ConnectionInfo, Handler, RequestContext } from '../../handlers/com
 import { topicAtArrival } from '../../handlers/common/topics';
 import { mapResponse, type Workaround, type Wrapper, wrapped } from '../workaround';
 import { Member } from './member';
+import { type Committed, withoutOldPositions } from './old-positions';
 
 type Result = { readonly errorCode: number };
-type Committed = { readonly topics: readonly { readonly partitions: readonly Result[] }[] };
 type GroupHeartbeat = { readonly groupId: string; readonly memberEpoch: number };
 
 export class ForgottenMembers implements Workaround {
@@ -42,11 +42,12 @@ export class ForgottenMembers implements Workaround {
   }
 
   readonly #offsetCommit: Wrapper<OffsetCommitRequest, Committed> = (inner, request, context) => {
-    if (request.generationIdOrMemberEpoch >= 0) return this.#commit(inner, request, context);
-    if (
-      this.#members.get(context.connection)?.mustRejoin(context, request.groupId) &&
-      hasKnownPartition(request, context)
-    )
+    const member = this.#members.get(context.connection);
+    if (request.generationIdOrMemberEpoch >= 0)
+      return member?.hasOldPositions(context, request.groupId)
+        ? withoutOldPositions(request, context, (rest) => this.#commit(inner, rest, context))
+        : this.#commit(inner, request, context);
+    if (member?.mustRejoin(context, request.groupId) && hasKnownPartition(request, context))
       return { response: inner.errorResponse(request, ErrorCode.UNKNOWN_MEMBER_ID, context) };
     return inner.handle(request, context);
   };
@@ -72,10 +73,10 @@ export class ForgottenMembers implements Workaround {
 
   /** An error would reach the application. A forgotten member learns from its next heartbeat that it must join again. */
   readonly #offsetFetch: Wrapper<OffsetFetchRequest> = (inner, request, context) => {
+    const member = this.#memberOf(context);
+    for (const { groupId } of request.groups) member.noteOffsetFetch(groupId);
     const groups = request.groups.map((group) =>
-      this.#memberOf(context).mayBeForgotten(context, group.groupId)
-        ? { ...group, memberId: null, memberEpoch: -1 }
-        : group,
+      member.mayBeForgotten(context, group.groupId) ? { ...group, memberId: null, memberEpoch: -1 } : group,
     );
     return inner.handle({ ...request, groups }, context);
   };
@@ -85,7 +86,7 @@ export class ForgottenMembers implements Workaround {
     if (member.takeStaleClaim(request))
       return { response: inner.errorResponse(request, ErrorCode.REBALANCE_IN_PROGRESS, context) };
     return mapResponse(inner.handle(request, context), (response) => {
-      member.noteJoin(request.groupId, response.errorCode);
+      member.noteJoin(context, request.groupId, response.errorCode);
       return this.#withErrorCode(response, request.groupId, context);
     });
   };

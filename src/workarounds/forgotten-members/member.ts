@@ -18,6 +18,8 @@ export class Member {
   /** The group that has last accepted the client as a member. */
   #joinedGroupId: string | null = null;
   #rejection: { readonly groupId: string; readonly atMs: number; readonly apiKey: number } | null = null;
+  /** Set when the client joins after a rejection, until it reads the offsets of that group. */
+  #return: { readonly groupId: string; readonly atMs: number } | null = null;
 
   /** Whether the client may be a member from before the data went back in time, or from before a jump of the clock. */
   mayBeForgotten({ broker, connection }: RequestContext, groupId: string): boolean {
@@ -35,10 +37,24 @@ export class Member {
   }
 
   /** Call with the result of a request to join a group. */
-  noteJoin(groupId: string, errorCode: number): void {
+  noteJoin({ broker }: RequestContext, groupId: string, errorCode: number): void {
     if (errorCode !== ErrorCode.NONE) return;
     this.#joinedGroupId = groupId;
-    if (this.#rejection?.groupId === groupId) this.#rejection = null;
+    if (this.#rejection?.groupId !== groupId) return;
+    this.#rejection = null;
+    this.#return = { groupId, atMs: broker.host.monotonic.nowMs() };
+  }
+
+  noteOffsetFetch(groupId: string): void {
+    if (this.#return?.groupId === groupId) this.#return = null;
+  }
+
+  /** Whether the client has just joined again, and still has only the positions from before. Some never read the group's offsets. */
+  hasOldPositions({ broker }: RequestContext, groupId: string): boolean {
+    return (
+      this.#return?.groupId === groupId &&
+      broker.host.monotonic.nowMs() < this.#return.atMs + REJOIN_TIMEOUT_MS
+    );
   }
 
   /** The error code for a request of a member. Kafka's GROUP_ID_NOT_FOUND is fatal for clients. */
@@ -60,7 +76,7 @@ export class Member {
     { groupId, memberEpoch }: { readonly groupId: string; readonly memberEpoch: number },
     result: Result,
   ): Result {
-    this.noteJoin(groupId, result.errorCode);
+    this.noteJoin(context, groupId, result.errorCode);
     if (result.errorCode === ErrorCode.NONE || memberEpoch === 0) return result;
     return { ...result, errorCode: this.errorCodeFor(context, groupId, result.errorCode) };
   }

@@ -14,7 +14,7 @@ import {
   TxnOffsetCommitResponse,
 } from '../../../../protocol';
 import type { Connection } from '../../../../src/server/connection';
-import { Member } from '../../../support/groups';
+import { committedOffsets, Member } from '../../../support/groups';
 import type { SimulatedBroker } from '../../../support/simulated-broker';
 import { joiningStreams } from '../../../support/streams-members';
 import { createTopic } from '../../../support/topics';
@@ -123,6 +123,52 @@ describe('the requests of a forgotten member', () => {
     expect(
       [await streamsHeartbeat(1), await streamsHeartbeat(0)].map(({ errorCode }) => errorName(errorCode)),
     ).toEqual(['COORDINATOR_LOAD_IN_PROGRESS', 'NONE']);
+  });
+
+  describe('after it has joined again', () => {
+    /** Commits offset 5 of `t` with that epoch, and offset 6 of `u` without one. */
+    async function commitAsStream(committedLeaderEpoch: number): Promise<string[]> {
+      const position = { partitionIndex: 0, committedMetadata: '' };
+      const { topics } = await broker.request(OffsetCommitRequest, OffsetCommitResponse, 9, {
+        groupId: 'g',
+        memberId: 'm',
+        generationIdOrMemberEpoch: memberEpoch,
+        topics: [
+          { name: 't', partitions: [{ ...position, committedOffset: 5, committedLeaderEpoch }] },
+          { name: 'u', partitions: [{ ...position, committedOffset: 6 }] },
+        ],
+      });
+      const codes = topics.flatMap(({ name, partitions }) => partitions.map((one) => [name, one.errorCode]));
+      expect(Object.fromEntries(codes)).toEqual({ t: 0, u: 0 });
+      return committedOffsets(broker, 'g');
+    }
+    let memberEpoch: number;
+    let leaderEpoch: number;
+
+    async function rejoin(isRejected: boolean): Promise<void> {
+      await createTopic(broker, 'u');
+      const { metadata } = broker.broker.services;
+      ({ leaderEpoch } = metadata.leadership(metadata.image.topicsByName.get('t')!.id, 0));
+      expect(leaderEpoch).toBeGreaterThan(0);
+      if (isRejected) await commit(1, 'old');
+      ({ memberEpoch } = await streamsHeartbeat(0));
+    }
+
+    test('a position of an earlier leader epoch is stored only once it has read the offsets', async () => {
+      await rejoin(true);
+      expect(await commitAsStream(leaderEpoch - 1)).toEqual(['u-0: 6']);
+      expect(await commitAsStream(leaderEpoch - 1)).toEqual(['t-0: 5', 'u-0: 6']);
+    });
+
+    test('a position of the present leader epoch is stored', async () => {
+      await rejoin(true);
+      expect(await commitAsStream(leaderEpoch)).toEqual(['t-0: 5', 'u-0: 6']);
+    });
+
+    test('a member that was never rejected may commit any position', async () => {
+      await rejoin(false);
+      expect(await commitAsStream(leaderEpoch - 1)).toEqual(['t-0: 5', 'u-0: 6']);
+    });
   });
 
   test('it can fetch offsets with its old member id', async () => {

@@ -44,7 +44,7 @@ test.each<[string, boolean, { joinedGroupId?: string; wasEvictedByTest?: true },
     { idFloors: { leaderEpoch: RECOVERY_TERM_GAP }, issuedIds: {} },
   ],
 ])('a client %s may be forgotten: %s', (_name, expected, { joinedGroupId, ...connection }, ofHost) => {
-  if (joinedGroupId !== undefined) member.noteJoin(joinedGroupId, ErrorCode.NONE);
+  if (joinedGroupId !== undefined) member.noteJoin(contextWith({}, {}), joinedGroupId, ErrorCode.NONE);
   expect(member.mayBeForgotten(contextWith(connection, ofHost), 'g')).toBe(expected);
 });
 
@@ -83,7 +83,7 @@ test.each([
   ['g', 'MEMBER_ID_REQUIRED', true],
 ] as const)('after a join of %s with %s, the rejection by g stands: %s', (groupId, error, expected) => {
   const context = rejected(JOIN);
-  member.noteJoin(groupId, ErrorCode[error]);
+  member.noteJoin(context, groupId, ErrorCode[error]);
   expect([member.mustRejoin(context, 'g'), member.mustRejoin(context, 'h')]).toEqual([expected, false]);
 });
 
