@@ -52,8 +52,11 @@ const isServiceName = (name: string): boolean => name !== 'localhost' && /^[a-z]
 /** Whether the name spells an IP address, as `ip-10-0-0-7` does. */
 export const spellsAddress = (name: string): boolean => /(?:\d+[-.]){3}\d/.test(name);
 
-/** What precedes the last number of a random name, or of a pod's name, which has no vowel there. */
-const GENERATED = /(?:\d[a-z]{1,3}|-[b-df-hj-np-tv-z]{4})$/i;
+/** Kubernetes ends the names of most pods with five random characters, among which are no vowels. */
+export const mayBePod = (name: string): boolean => /-[b-df-hj-np-tv-z24-9]{5}$/.test(name);
+
+/** The names that Kubernetes gives to the pods of a deployment, and Windows to a machine. */
+const GENERATED = /-[b-df-hj-np-tv-z24-9]{8,10}-\w{5}(?:\.|$)|^(?:desktop|laptop|win)-\w{7,}/i;
 const BROKERS_MAX = 20;
 
 function seriesOf(name: string): HostSeries | null {
@@ -65,7 +68,7 @@ function seriesOf(name: string): HostSeries | null {
   const width = digits.startsWith('0') ? digits.length : 1;
   return {
     own: Number(digits),
-    countsBrokers: !spellsAddress(name) && !GENERATED.test(stem) && Number(digits) % 100 <= BROKERS_MAX,
+    countsBrokers: !spellsAddress(name) && !GENERATED.test(name) && Number(digits) % 100 <= BROKERS_MAX,
     nameOf: (number) => `${stem}${String(number).padStart(width, '0')}${domain}`,
   };
 }

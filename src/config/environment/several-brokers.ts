@@ -3,15 +3,15 @@
  *
  * Without a voter list each broker would found its own cluster, and clients would find only part of their records on
  * each. Host names usually differ only in a number, so the list can be derived. Every derived list includes the
- * broker with number 1, and a cluster is founded only when all voters agree on the list. So a wrong guess makes
- * brokers wait, and log for whom, but it founds no second cluster.
+ * broker with number 1, a cluster is founded only when all voters agree on the list, and no other number starts alone. So
+ * a wrong guess makes brokers wait, and log for whom, but it founds no second cluster.
  */
 import { decodeIdentity, decodeJoinedCluster } from '../../../storage';
 import { listElements } from '../keys';
 import { listenerProtocols } from '../listener-overrides';
 import { selectsInterBroker } from '../listeners';
 import { highestFactor, SINGLE_WITHOUT_ZOOKEEPER, signOfSeveral } from '../other-brokers';
-import { type HostSeries, hostSeriesOf, seriesWithPlainFirst, spellsAddress } from './host-series';
+import { type HostSeries, hostSeriesOf, mayBePod, seriesWithPlainFirst, spellsAddress } from './host-series';
 import { protocolOfListener } from './secrets';
 import { nodeIdIn } from './single-image-variables';
 import type { ContainerSources, ImageSettings } from './variables';
@@ -27,7 +27,7 @@ const RUNNING_MAX = 9;
 /** Clusters whose host names end in the ids have always used 9093, which a rolling upgrade must not change. */
 const ports = { original: 9093, unused: 9643 } as const;
 
-/** How long to wait for the name of a container that may exist, and of one that must. */
+/** How long to wait for a name that may exist, and for one that must. That only chooses among lists of several voters. */
 const waitMs = { optional: 5_000, required: 20_000 } as const;
 
 export interface OtherBrokers {
@@ -69,7 +69,8 @@ export function otherBrokers(
   const id = settings.has(idKey) ? Number(settings.get(idKey)) : null;
   const advertised = hostsIn(settings.get('advertised.listeners'));
   const bound = hostsIn(settings.get('listeners'));
-  const numbered = hostSeriesOf([...advertised, ...bound, sources.variables.get('HOSTNAME') ?? ''], id);
+  const hostName = sources.variables.get('HOSTNAME') ?? '';
+  const numbered = hostSeriesOf([...advertised, ...bound, mayBePod(hostName) ? '' : hostName], id);
   const isNamedById = numbered?.own === (id ?? 1) && advertised.includes(numbered.nameOf(numbered.own));
   const sign = signOfSeveral(settings, idKey, hasKafkaDefaults && isNamedById);
   const { count } = highestFactor(settings, hasKafkaDefaults && numbered !== null);
@@ -85,12 +86,14 @@ export function otherBrokers(
       ? runningWithZero(series, zookeeper, sources)
       : [];
   const isOfSeveral = sign !== null || running.length > 0;
-  const numbers =
-    series === null || isLocal || (count === 1 && hasOwnZookeeper(zookeeper, series))
-      ? null
-      : votersOf({ series, id, count, isOfSeveral, history }, sources);
-  if (series === null || numbers === null)
-    return sign === null ? alone : refusal(sign, `${idKey}=${id ?? 1}`, id ?? 1, count, series);
+  const isApart = series === null || isLocal || (count === 1 && hasOwnZookeeper(zookeeper, series));
+  const numbers = isApart ? null : votersOf({ series, id, count, isOfSeveral, history }, sources);
+  const byName = `Host name ${series?.nameOf(series.own)}`;
+  if (series === null || numbers === null) {
+    const isLater = !isApart && history === 'new' && series.own % 100 > 1 && isCounted(series, id);
+    if (sign === null && !isLater) return alone;
+    return refusal(sign ?? byName, `${idKey}=${id ?? 1}`, id ?? 1, count, series);
+  }
   const offset = (id ?? series.own) - series.own;
   const port = offset === 0 && count > 1 ? ports.original : ports.unused;
   const mayBeAlone = sign === null && series.own === 1 && count === 1;
@@ -113,7 +116,7 @@ export function otherBrokers(
   const keptId = id === null && series.own !== 1 ? ` Then also set ${idKey}=${series.own}.` : '';
   const message = mayBeAlone
     ? `zookeeper.connect is not used. Brokers such as ${series.nameOf(2)} join this one, as if each had ${VOTERS}=${voters}.`
-    : `${sign ?? `Host name ${series.nameOf(series.own)}`}: this is one of several brokers. They find each other without ZooKeeper, as if each had ${VOTERS}=${voters}. ${SINGLE_WITHOUT_ZOOKEEPER}${keptId}`;
+    : `${sign ?? byName}: this is one of several brokers. They find each other without ZooKeeper, as if each had ${VOTERS}=${voters}. ${SINGLE_WITHOUT_ZOOKEEPER}${keptId}`;
   const derived = new Map([[VOTERS, voters]]);
   if (id === null) derived.set(idKey, String(series.own));
   // A replication factor of 2 does not show whether there is a third broker.
@@ -146,7 +149,7 @@ function foundingWith(
       [FOUNDING_NODE, String(zeroId)],
     ]),
     warnings: [
-      `This broker founds a cluster only together with ${running.join(', ')}. If ${running[0]} has started alone, set ${VOTERS}=${joining}. If it belongs to another cluster, set ${FOUNDING_NODES}=1.`,
+      `This broker founds a cluster only together with ${running.join(', ')}. If ${running[0]} has started alone, set ${VOTERS}=${joining}. If it does not exist or belongs to another cluster, set ${FOUNDING_NODES}=1.`,
     ],
   };
 }
@@ -167,6 +170,10 @@ export function expectedId({ settings, variableOf }: ImageSettings): number | nu
   return hostSeriesOf(hosts, null)?.own ?? null;
 }
 
+/** Whether the name is that of one of several brokers, whichever others run. The id 1 on `server7` is a single broker's. */
+const isCounted = ({ countsBrokers, own }: HostSeries, id: number | null): boolean =>
+  countsBrokers && (id === null || id > 1 || Math.abs(own - id) <= 1);
+
 /** The numbers in the host names of the voters; null if they cannot be derived. */
 function votersOf(broker: Broker, { findHost }: ContainerSources): readonly number[] | null {
   const { count, history, id, isOfSeveral, series } = broker;
@@ -174,22 +181,15 @@ function votersOf(broker: Broker, { findHost }: ContainerSources): readonly numb
   // Brokers may also be numbered 101, 102, 103.
   const one = own - (own % 100) + 1;
   const offset = (id ?? own) - own;
-  const exists = (number: number): boolean =>
-    history === 'new'
-      ? findHost([nameOf(number)], isOfSeveral ? waitMs.required : waitMs.optional) !== null
-      : history !== 'single';
-  // Nothing suggests other brokers, and a name such as `ip-10-0-0-1` may resolve although it is none.
-  if (history === 'new' && !isOfSeveral && spellsAddress(nameOf(own)) && own !== one) return null;
-  // Only its name shows that such a broker is not the first, and the first may start at any later time.
-  const followsFirst = id === null && history === 'new' && own > one && series.countsBrokers;
   // Without an id, a single broker has stored the id 1.
   if (one + offset < 0 || (id === null && own !== 1 && history === 'single')) return null;
-  if (count === 1) {
-    // Nothing tells the first broker whether others exist, so it is the only voter.
-    if (offset % 100 !== 0) return null;
-    return own === one || followsFirst || exists(one) ? [one] : null;
-  }
-  if (!isOfSeveral && !followsFirst && !exists(own === one ? one + 1 : one)) return null;
+  const hasCompany = (other: number): boolean =>
+    history === 'new'
+      ? isCounted(series, id) || (!spellsAddress(nameOf(own)) && findHost([nameOf(other)], 0) !== null)
+      : history !== 'single';
+  // Nothing tells the first broker whether others exist, so it is the only voter.
+  if (count === 1) return offset % 100 === 0 && (own === one || hasCompany(one)) ? [one] : null;
+  if (!isOfSeveral && !hasCompany(own === one ? one + 1 : one)) return null;
   const size = Math.min(count, VOTERS_MAX);
   const from = (first: number): readonly number[] => Array.from({ length: size }, (_, at) => first + at);
   const [zero, last] = [one - 1, one + size - 1];
@@ -197,13 +197,13 @@ function votersOf(broker: Broker, { findHost }: ContainerSources): readonly numb
   if (typeof history !== 'string') return from(history.includes(zero + offset) ? zero : one);
   // The numbers may start at 0. If both lists are possible, all brokers must prefer the same one.
   if (own >= last || findHost([nameOf(last)], waitMs.optional) !== null) return from(one);
-  if (own === zero) return exists(one) ? from(zero) : null;
+  if (own === zero) return from(zero);
   return from(findHost([nameOf(last), nameOf(zero)], waitMs.required) === nameOf(zero) ? zero : one);
 }
 
 /**
- * The other running brokers, if the names begin at 0. That broker cannot know that it is one of several until broker 1
- * appears, so it may have started alone. Then broker 1 must not found a second cluster.
+ * The other running brokers, if the names begin at 0. Broker 0 may have data from a time when it was alone, and
+ * it starts alone if ZooKeeper has its number. Then broker 1 must not found a second cluster.
  */
 function runningWithZero(
   { nameOf, own }: HostSeries,
@@ -211,8 +211,8 @@ function runningWithZero(
   { findHost }: ContainerSources,
 ): readonly string[] {
   const isRunning = (number: number): boolean => findHost([nameOf(number)], 0) !== null;
-  if (!isRunning(own - 1) || (namesNumber(zookeeper, own) && !isOnlyZookeeper(zookeeper, own, findHost)))
-    return [];
+  const hasZero = namesNumber(zookeeper, own - 1) || isRunning(own - 1);
+  if (!hasZero || (namesNumber(zookeeper, own) && !isOnlyZookeeper(zookeeper, own, findHost))) return [];
   const names = [nameOf(own - 1)];
   for (let number = own + 1; names.length < RUNNING_MAX && isRunning(number); number++)
     names.push(nameOf(number));

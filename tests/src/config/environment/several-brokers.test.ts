@@ -92,46 +92,61 @@ const ordersOf = (numbers: readonly number[]): number[][] =>
         ordersOf(numbers.filter((one) => one !== first)).map((rest) => [first, ...rest]),
       );
 
-test('brokers found at most one cluster, in whichever order they start and however long apart', () => {
+test('brokers found at most one cluster, in whichever order they start and whichever have stopped again', () => {
   const styles = [0, 1].flatMap((first) =>
-    [null, 0, 1].flatMap((idOffset) =>
+    [null, -1, 0, 1, 100].flatMap((idOffset) =>
       [undefined, '1', '3'].flatMap((factor) =>
-        [true, false].map((isAdvertised) => ({ first, idOffset, factor, isAdvertised })),
+        [true, false].flatMap((isAdvertised) =>
+          ['zookeeper', `zookeeper${first}`].flatMap((zookeeper) =>
+            [true, false].map((isEachAlone) => ({
+              first,
+              idOffset,
+              factor,
+              isAdvertised,
+              zookeeper,
+              isEachAlone,
+            })),
+          ),
+        ),
       ),
     ),
   );
-  const splits = styles.flatMap((style) =>
-    ordersOf([0, 1, 2].map((at) => style.first + at)).flatMap((order) => {
-      const loaded = order.map((number, at) => {
-        const variables = {
-          KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
-          HOSTNAME: `kafka${number}`,
-          KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://${style.isAdvertised ? `kafka${number}` : 'localhost'}:9092`,
-          ...(style.idOffset !== null && { KAFKA_BROKER_ID: String(number + style.idOffset) }),
-          ...(style.factor && { KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: style.factor }),
-        };
-        const running = order.slice(0, at + 1).map((one) => `kafka${one}`);
-        const findHost = (names: readonly string[]) => names.find((name) => running.includes(name)) ?? null;
-        return readEnvironment({ ...containerOf(variables, {}), findHost }, null);
-      });
-      const started = loaded.filter(({ problems }) => problems.length === 0).map(({ settings }) => settings);
-      const lists = started.map((settings) => settings.get('controller.quorum.voters'));
-      // A list founds a cluster if each of its voters has that list, and enough nodes are in contact.
-      const founded = [...new Set(lists)].filter((list) => {
-        const members = started.filter((settings) => settings.get('controller.quorum.voters') === list);
-        const ids = members.map((settings) => settings.get('node.id') ?? settings.get('broker.id'));
-        return (
-          list?.split(',').every((voter) => ids.includes(voter.split('@')[0])) &&
-          members.every(
-            (settings) => Number(settings.get('cluster.founding.nodes') ?? 1) <= members.length,
-          ) &&
-          members.every((settings) => ids.includes(settings.get('cluster.founding.node.id') ?? ids[0]))
-        );
-      });
-      const aloneCount = lists.filter((list) => list === undefined).length;
-      return aloneCount + founded.length > 1 ? [`${JSON.stringify(style)} in the order ${order}`] : [];
-    }),
-  );
+  const splits = styles
+    .filter(({ first, idOffset }) => first + (idOffset ?? 0) >= 0)
+    .flatMap((style) =>
+      ordersOf([0, 1, 2].map((at) => style.first + at)).flatMap((order) => {
+        const loaded = order.map((number, at) => {
+          const variables = {
+            KAFKA_ZOOKEEPER_CONNECT: `${style.zookeeper}:2181`,
+            HOSTNAME: `kafka${number}`,
+            KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://${style.isAdvertised ? `kafka${number}` : 'localhost'}:9092`,
+            ...(style.idOffset !== null && { KAFKA_BROKER_ID: String(number + style.idOffset) }),
+            ...(style.factor && { KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: style.factor }),
+          };
+          const running = order.slice(style.isEachAlone ? at : 0, at + 1).map((one) => `kafka${one}`);
+          const findHost = (names: readonly string[]) => names.find((name) => running.includes(name)) ?? null;
+          return readEnvironment({ ...containerOf(variables, {}), findHost }, null);
+        });
+        const started = loaded
+          .filter(({ problems }) => problems.length === 0)
+          .map(({ settings }) => settings);
+        const lists = started.map((settings) => settings.get('controller.quorum.voters'));
+        // A list founds a cluster if each of its voters has that list, and enough nodes are in contact.
+        const founded = [...new Set(lists)].filter((list) => {
+          const members = started.filter((settings) => settings.get('controller.quorum.voters') === list);
+          const ids = members.map((settings) => settings.get('node.id') ?? settings.get('broker.id'));
+          return (
+            list?.split(',').every((voter) => ids.includes(voter.split('@')[0])) &&
+            members.every(
+              (settings) => Number(settings.get('cluster.founding.nodes') ?? 1) <= members.length,
+            ) &&
+            members.every((settings) => ids.includes(settings.get('cluster.founding.node.id') ?? ids[0]))
+          );
+        });
+        const aloneCount = lists.filter((list) => list === undefined).length;
+        return aloneCount + founded.length > 1 ? [`${JSON.stringify(style)} in the order ${order}`] : [];
+      }),
+    );
   expect(splits).toEqual([]);
 });
 
@@ -147,12 +162,40 @@ const startedOn = (host: string, running: readonly string[], more: Variables = {
   return readEnvironment({ ...containerOf(variables, {}), findHost }, null);
 };
 
-test.each([
-  ['kafka-brkr2', 'kafka-brkr1'],
-  ['dc1kfk2', 'dc1kfk1'],
-  ['kafka21', 'kafka1'],
-])('a broker on %s, whose name looks generated, joins a running %s', (host, first) => {
-  expect(startedOn(host, [first]).settings.get('controller.quorum.voters')).toBe(`1@${first}:9643`);
+test('a broker whose number is too high to count brokers joins a first one that runs', () => {
+  expect(startedOn('kafka21', ['kafka1']).settings.get('controller.quorum.voters')).toBe('1@kafka1:9643');
+});
+
+test.each<[string, Variables]>([
+  ['kafka', { KAFKA_BROKER_ID: '0' }],
+  ['kafka1', {}],
+  ['kafka1', { KAFKA_BROKER_ID: '0' }],
+  ['kafka0', { KAFKA_BROKER_ID: '1' }],
+  ['kafka0', { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper0:2181' }],
+  ['server7', { KAFKA_BROKER_ID: '1' }],
+  ['kafka21', {}],
+  ['localhost', { HOSTNAME: 'kafka-xbcd2' }],
+])('a single broker on %s with %j waits for no name and for no other broker', (host, more) => {
+  const variables = {
+    KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+    KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://${host}:9092`,
+    KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '1',
+    ...more,
+  };
+  let waitedMs = 0;
+  const findHost = (_names: readonly string[], timeoutMs: number) => {
+    waitedMs += timeoutMs;
+    return null;
+  };
+  const { problems, settings } = readEnvironment({ ...containerOf(variables, {}), findHost }, null);
+  const { config } = loadBrokerConfig({ file: settings, overrides: new Map() });
+  const others = config!.cluster?.voters.filter(({ nodeId }) => nodeId !== config!.nodeId) ?? [];
+  expect([problems, waitedMs, others, settings.get('cluster.founding.nodes')]).toEqual([
+    [],
+    0,
+    [],
+    undefined,
+  ]);
 });
 
 test.each([
@@ -212,6 +255,9 @@ test.each([
   ['dc1kafka2', '1@dc1kafka1:9643'],
   ['kafka-dc1-2', '1@kafka-dc1-1:9643'],
   ['zk-kfk2', '1@zk-kfk1:9643'],
+  ['kafka-brkr2', '1@kafka-brkr1:9643'],
+  ['dc1kfk2', '1@dc1kfk1:9643'],
+  ['kafka0', '1@kafka1:9643'],
   ['ip-10-0-0-7', null],
   ['kafka282', null],
   ['kafka-7d9f8c6b5-xbcd2', null],
@@ -268,26 +314,32 @@ test.each([
   expect(voters).toBe(expected);
 });
 
-test('a broker that has waited for the first one starts alone after the advice of its warning', async () => {
-  const variables = {
-    KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
-    KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka2:9092',
-  };
-  const { settings, warnings } = readEnvironment(containerOf(variables, {}), null);
-  const [, id = ''] =
-    /remove KAFKA_ZOOKEEPER_CONNECT. Then also set KAFKA_BROKER_ID=(\d+)/.exec(warnings.join()) ?? [];
-  expect(settings.get('broker.id')).toBe(id);
+test.each([0, 2])(
+  'a kafka%d that has waited for the first one starts alone after the advice of its warning',
+  async (number) => {
+    const variables = {
+      KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+      KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://kafka${number}:9092`,
+      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '1',
+    };
+    const { settings, warnings } = readEnvironment(containerOf(variables, {}), null);
+    const [, id = ''] =
+      /remove KAFKA_ZOOKEEPER_CONNECT. Then also set KAFKA_BROKER_ID=(\d+)/.exec(warnings.join()) ?? [];
+    expect(settings.get('broker.id')).toBe(id);
 
-  const cluster = new ClusterWorld({
-    nodeIds: [1, 2],
-    config: { 'controller.quorum.voters': '1@10.0.0.1:9093' },
-  });
-  cluster.launch(2).catch(() => {});
-  await cluster.pass(5_000);
-  const ids = [];
-  for (let start = 0; start < 2; start++) {
-    cluster.crash(2);
-    ids.push((await cluster.until(cluster.launch(Number(id), { 'controller.quorum.voters': '' }))).clusterId);
-  }
-  expect(ids).toEqual([expect.stringMatching(/^[\w-]{22}$/), ids[0]]);
-});
+    const cluster = new ClusterWorld({
+      nodeIds: [1, number],
+      config: { 'controller.quorum.voters': '1@10.0.0.1:9093' },
+    });
+    cluster.launch(number).catch(() => {});
+    await cluster.pass(5_000);
+    const ids = [];
+    for (let start = 0; start < 2; start++) {
+      cluster.crash(number);
+      ids.push(
+        (await cluster.until(cluster.launch(Number(id), { 'controller.quorum.voters': '' }))).clusterId,
+      );
+    }
+    expect(ids).toEqual([expect.stringMatching(/^[\w-]{22}$/), ids[0]]);
+  },
+);
