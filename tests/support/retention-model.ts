@@ -36,7 +36,7 @@ interface Topic {
   isKept: boolean;
   keepsTime: boolean;
   keepsPolicy: boolean;
-  /** An export makes a hold the topic's own setting. */
+  /** On request, an export makes a hold the topic's own setting. */
   own?: Written;
 }
 
@@ -61,6 +61,7 @@ export class RetentionModel {
       topic.keepsPolicy = file.policy === undefined && (topic.keepsPolicy || hasLostPolicy);
       const isOld =
         topic.isKept &&
+        topic.own?.days === undefined &&
         topic.ageDays > 8 &&
         (topic.own?.policy ?? this.dynamic.policy ?? file.policy ?? 'delete').includes('delete') &&
         !topic.keepsPolicy;
@@ -68,15 +69,26 @@ export class RetentionModel {
     }
   }
 
+  get isExportAsking(): boolean {
+    const { days, policy } = this.dynamic;
+    return this.topics
+      .values()
+      .some(
+        (topic) => (topic.keepsTime && days === undefined) || (topic.keepsPolicy && policy === undefined),
+      );
+  }
+
   /** The export makes dynamic settings of the values that keep more. @param days  What the user tells the import. */
-  exportAndImport(days: number | undefined): void {
+  exportAndImport(days: number | undefined, keepsHolds: boolean): void {
     const { policy } = this.#file;
-    for (const topic of this.topics.values())
+    for (const topic of this.topics.values()) {
       topic.own = {
         ...topic.own,
-        ...(topic.keepsTime && this.dynamic.days === undefined && { days: Infinity }),
-        ...(topic.keepsPolicy && this.dynamic.policy === undefined && { policy: '' }),
+        ...(keepsHolds && topic.keepsTime && this.dynamic.days === undefined && { days: Infinity }),
+        ...(keepsHolds && topic.keepsPolicy && this.dynamic.policy === undefined && { policy: '' }),
       };
+      topic.keepsTime = topic.keepsPolicy = false;
+    }
     this.dynamic = {
       days: this.dynamic.days ?? ((this.#lastDays ?? 0) > 7 ? this.#lastDays : undefined),
       policy: this.dynamic.policy ?? (policy?.includes('delete') === false ? policy : undefined),

@@ -71,13 +71,22 @@ export const exportCommand = (command: Argv) =>
       type: 'number',
       describe: 'Id of the Kafka node; by default the id of the only node here, or else 1',
     })
+    .option('old-records', {
+      choices: ['keep', 'expire'] as const,
+      describe:
+        'For topics whose old records Pyralog protects: give them a setting that keeps all records, or none',
+    })
     .option('ignore-foreign-data', {
       type: 'boolean',
       describe: 'Export imported data even if Kafka has changed the directory since the import',
     });
 
 export const runExport = (
-  argv: Arguments & { readonly to: string; readonly ignoreForeignData?: boolean | undefined },
+  argv: Arguments & {
+    readonly to: string;
+    readonly oldRecords?: 'keep' | 'expire' | undefined;
+    readonly ignoreForeignData?: boolean | undefined;
+  },
 ): Promise<void> =>
   run('Exporting', argv, async ({ exportKafka }, reporter) => {
     if (argv.to === '') throw new ArgumentError('--to needs a directory');
@@ -85,6 +94,7 @@ export const runExport = (
       directories: argv.dir,
       to: argv.to,
       nodeId: argv.nodeId,
+      oldRecords: argv.oldRecords,
       ignoresForeignData: argv.ignoreForeignData,
     };
     const { directory, nodeId, summary } = await exportKafka(options, reporter);

@@ -44,7 +44,7 @@ import { securityCounts } from '../summary';
 import { TransactionOutcomes } from '../transactions';
 import { withoutRecordsBelow } from './deleted-records';
 import { kraftRecords, securityRecords } from './kraft-records';
-import { exportedRetention } from './retention';
+import { exportedRetention, type OldRecords, withoutHolds } from './retention';
 import { type ServedOffset, servedOffsets } from './served-offsets';
 import { type ExportedReplica, StoredCluster } from './stored-cluster';
 import { GROUP_OFFSETS, inNewDirectory } from './target';
@@ -58,6 +58,8 @@ export interface ExportOptions {
   readonly nodeId?: number | undefined;
   /** Exports imported data even if Kafka has changed its own since. */
   readonly ignoresForeignData?: boolean | undefined;
+  /** Needed if a topic has a hold. */
+  readonly oldRecords?: OldRecords | undefined;
 }
 
 export interface Exported {
@@ -119,6 +121,13 @@ async function exportOpened(
     opened.map((one) => one.directory),
     new Map(tasks.map(({ name, replica }) => [name, replica.log])),
   );
+  const epochs = new Map(tasks.map(({ name, replica }) => [name, replica.log.hardState.term + 1]));
+  const topics = [...image.topicsById.values()]
+    .filter(({ name }) => name === CONSUMER_OFFSETS_TOPIC_NAME || !isInternalTopicName(name))
+    .map((topic) => ({
+      topic: withoutHolds(image, topic, options.oldRecords),
+      leaderEpochs: topic.partitions.map(({ index }) => epochs.get(partitionName(topic.name, index))!),
+    }));
   const copy = new ExportCopy(directory, tasks, served, reporter);
   const metadataFolder = partitionName(METADATA_TOPIC_NAME, 0);
   const folders = [metadataFolder, ...tasks.map(({ name }) => name)];
@@ -126,13 +135,6 @@ async function exportOpened(
     await checkSpace(directory, copy.totalSizeBytes);
     await checkDistinctFolders(directory, new Set(tasks.map(({ topic }) => topic.name)));
     await copy.run();
-    const epochs = new Map(tasks.map(({ name, replica }) => [name, replica.log.hardState.term + 1]));
-    const topics = [...image.topicsById.values()]
-      .filter(({ name }) => name === CONSUMER_OFFSETS_TOPIC_NAME || !isInternalTopicName(name))
-      .map((topic) => ({
-        topic,
-        leaderEpochs: topic.partitions.map(({ index }) => epochs.get(partitionName(topic.name, index))!),
-      }));
     // Mirrored and cloned batches have the source's ids. Kafka would take a new producer with one of them for the old.
     const nextProducerId = Math.max(metadata.nextProducerId, copy.producerIdMax + 1);
     const defaults = exportedRetention(image, reporter.warn);

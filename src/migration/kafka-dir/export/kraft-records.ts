@@ -4,14 +4,13 @@ import { encodeMetadataRecord as encodeKafkaRecord } from '../../../../protocol'
 import { brokerKeys } from '../../../config/broker-config';
 import { ResourceType } from '../../../config/config-entry';
 import { removedKeys } from '../../../config/kafka-3-keys';
-import { checkValue, shownValue } from '../../../config/keys';
+import { checkValue } from '../../../config/keys';
 import { MIRROR_RESOURCE_TYPE, mirrorTopicKeys } from '../../../config/mirror-config';
 import { ownKeys } from '../../../config/own-keys';
-import { isHold } from '../../../config/retention-settings';
 import { schemaValidationKeys } from '../../../config/schema-validation';
 import { topicKeyByName } from '../../../config/topic-keys';
 import { METADATA_VERSION } from '../../../metadata/features';
-import { type ClusterImage, configsOf } from '../../../metadata/image';
+import type { ClusterImage } from '../../../metadata/image';
 import { encodeMetadataRecord, type MetadataRecord } from '../../../metadata/records';
 import { isStatementResource } from '../../../metadata/stated-retention';
 import { isInternalTopicName } from '../../../metadata/topic-names';
@@ -76,10 +75,7 @@ export function kraftRecords(
     warn('Some ACLs name address ranges, which match nothing before Kafka 4.4');
   const ofTopics = topics.map(({ leaderEpochs, topic: { configs, id: topicId, name: topicName } }) => {
     const records: MetadataRecord[] = [{ kind: 'topic', name: topicName, topicId }];
-    for (const [name, text] of configs) {
-      // A hold that a setting of all brokers overrules must not overrule that setting in Kafka.
-      if (isHold(name, text) && configsOf(image, ResourceType.broker, '').has(`log.${name}`)) continue;
-      const value = isHold(name, text) ? shownValue(topicKeyByName.get(name)!, text) : text;
+    for (const [name, value] of configs) {
       if (isExported(name, value)) records.push({ kind: 'topic-config', topicName, name, value });
       else if (!isInternalTopicName(topicName)) skipped.add(name);
     }

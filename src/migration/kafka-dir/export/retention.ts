@@ -1,11 +1,31 @@
-/** The retention of an exported broker. Kafka has no place for it but the dynamic settings of all brokers. */
+/** The retention of an exported broker and its topics. */
 import { ResourceType } from '../../../config/config-entry';
 import { updateModeOf } from '../../../config/dynamic-broker-keys';
+import { HOLDS, isHold } from '../../../config/retention-settings';
 import { configsOf } from '../../../metadata/image';
 import { hasUnknownRetention, mergedRetention } from '../../../metadata/stated-retention';
-import type { MetadataImage } from '../../../metadata/types';
+import type { MetadataImage, TopicImage } from '../../../metadata/types';
+import { KafkaDirectoryError } from '../errors';
 
-/** The settings to add for all brokers: those that keep more than Kafka's defaults. */
+export type OldRecords = 'keep' | 'expire';
+
+/** Kafka has no holds, so the user says what replaces them. @throws KafkaDirectoryError */
+export function withoutHolds(image: MetadataImage, topic: TopicImage, choice?: OldRecords): TopicImage {
+  const configs = new Map(topic.configs);
+  for (const name of Object.keys(HOLDS).filter((key) => isHold(key, configs.get(key)))) {
+    const value = name === 'retention.ms' ? '-1' : '';
+    if (choice === 'expire' || configsOf(image, ResourceType.broker, '').has(`log.${name}`))
+      configs.delete(name);
+    else if (choice === 'keep') configs.set(name, value);
+    else
+      throw new KafkaDirectoryError(
+        `Pyralog protects the old records of ${topic.name}, which Kafka cannot. Add --old-records keep to give such topics ${name}=${value}, or --old-records expire to let Kafka's settings delete records`,
+      );
+  }
+  return { ...topic, configs };
+}
+
+/** The values that keep more than Kafka's defaults. Kafka has no place for them but the dynamic settings of all brokers. */
 export function exportedRetention(
   image: MetadataImage,
   warn: (message: string) => void,

@@ -6,6 +6,7 @@ import { ownTopicKeys } from '../../../../src/config/topic-keys';
 import { emptyImage, resourceKey } from '../../../../src/metadata/image';
 import type { TopicImage } from '../../../../src/metadata/types';
 import { kraftRecords } from '../../../../src/migration/kafka-dir/export/kraft-records';
+import { type OldRecords, withoutHolds } from '../../../../src/migration/kafka-dir/export/retention';
 import { topicIdOf } from './support/kafka-files';
 
 test.each([
@@ -93,21 +94,26 @@ test.each([
 test.each([
   ['retention.ms', '-1'],
   ['cleanup.policy', ''],
-])('a hold of %s is exported as "%s", unless a setting of all brokers overrules it', (key, plain) => {
-  const [brokerKey, text] = [`log.${key}`, HOLDS[key]!];
-  const exported = (own: [string, string][], ofAll: [string, string][] = []) => {
-    const empty = emptyImage('c');
-    const resources = empty.resources.edit();
-    const resource = { type: ResourceType.broker, name: '', configs: new Map(ofAll) };
-    resources.set(resourceKey(ResourceType.broker, ''), resource);
-    const image = { ...empty, resources: resources.done() };
-    const topic = { name: 't', id: topicIdOf('t'), configs: new Map(own) } as unknown as TopicImage;
-    const topics = [{ topic, leaderEpochs: [] }];
-    return kraftRecords({ defaults: new Map(), image, nextProducerId: 0, nodeId: 1, topics }, () => {}).at(
-      -1,
-    );
-  };
-  expect(exported([[key, text]])).toHaveLength(2);
-  expect(exported([[key, text]])).toEqual(exported([[key, plain]]));
-  expect(exported([[key, text]], [[brokerKey, defaultRetention(brokerKey)]])).toEqual(exported([]));
-});
+])(
+  'the user chooses whether a hold of %s is exported as "%s", unless a setting of all brokers overrules it',
+  (key, plain) => {
+    const exported = (choice?: OldRecords, ofAll: [string, string][] = []) => {
+      const empty = emptyImage('c');
+      const resources = empty.resources.edit();
+      const resource = { type: ResourceType.broker, name: '', configs: new Map(ofAll) };
+      resources.set(resourceKey(ResourceType.broker, ''), resource);
+      const configs = new Map(Object.entries({ [key]: HOLDS[key]!, 'segment.ms': '1' }));
+      const topic = { name: 't', configs } as unknown as TopicImage;
+      return Object.fromEntries(
+        withoutHolds({ ...empty, resources: resources.done() }, topic, choice).configs,
+      );
+    };
+    expect(() => exported()).toThrow(`Add --old-records keep to give such topics ${key}=${plain}, or`);
+    expect(exported('keep')).toEqual({ [key]: plain, 'segment.ms': '1' });
+    expect(exported('expire')).toEqual({ 'segment.ms': '1' });
+    for (const choice of [undefined, 'keep'] as const)
+      expect(exported(choice, [[`log.${key}`, defaultRetention(`log.${key}`)]])).toEqual({
+        'segment.ms': '1',
+      });
+  },
+);

@@ -76,10 +76,14 @@ test.each([1, 2, 3, 4, 5, 6])(
       if (way === 'restore') await run(`restore @backup${round} @${next} --node-ids ${++nodeId}`);
       if (way === 'import') {
         const days = random.pick([undefined, 30]);
-        await exportKafka({ directories: [path(directory)], to: path(`kafka${round}`) }, reporter);
+        const exporting = { directories: [path(directory)], to: path(`kafka${round}`) };
+        const oldRecords = model.isExportAsking ? random.pick(['keep', 'expire'] as const) : undefined;
+        if (oldRecords)
+          await expect(exportKafka(exporting, reporter)).rejects.toThrow(`--old-records ${oldRecords}`);
+        await exportKafka({ ...exporting, oldRecords }, reporter);
         const options = { directories: [path(`kafka${round}`)], dataDirectory: path(next), nodeId };
         await importKafka({ ...options, ...(days && { retentionHours: days * 24 }) }, reporter);
-        model.exportAndImport(days);
+        model.exportAndImport(days, oldRecords === 'keep');
       }
       if (way !== 'start') directory = next;
     }
