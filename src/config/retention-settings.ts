@@ -67,6 +67,9 @@ export const retentionDefaults: Settings = retentionIn(
 /** @param key  One that `retentionIn` returns. */
 export const defaultRetention = (key: string): string => retentionDefaults.get(key)!;
 
+export const isOlderThanDefault = (timestamp: number, nowMs: number): boolean =>
+  timestamp >= 0 && nowMs - timestamp > Number(defaultRetention(RETENTION_TIME));
+
 /**
  * The value that deletes nothing which either of the two keeps; `one` if that does. For the policies `compact` and `delete`,
  * it is the empty policy.

@@ -10,6 +10,7 @@ import {
   CLEANUP_POLICY,
   defaultRetention,
   HOLDS,
+  isOlderThanDefault,
   isRetentionKey,
   keepingMore,
   RETENTION_TIME,
@@ -38,7 +39,7 @@ const HOURS = 'log.retention.hours';
 
 /** A broker with the default retention has such a segment only if it was down for more than a day. */
 export const isLongOverdue = (largestTimestamp: number, nowMs: number): boolean =>
-  largestTimestamp >= 0 && nowMs - largestTimestamp > Number(defaultRetention(RETENTION_TIME)) + 86_400_000;
+  isOlderThanDefault(largestTimestamp, nowMs - 86_400_000);
 
 /** What this node says when it registers. Retention does not apply to stray logs. */
 export function retentionStatement(settings: Settings, store: LogStore, nowMs: number): RetentionStatement {

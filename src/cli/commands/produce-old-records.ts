@@ -4,7 +4,7 @@ import { logRanges } from '../../client/admin/offsets';
 import type { Cluster } from '../../client/cluster';
 import { maybeKeepOldRecord } from '../../client/produce/old-records';
 import type { Upload } from '../../client/produce/upload';
-import { defaultRetention, isHold, RETENTION_TIME } from '../../config/retention-settings';
+import { isHold, isOlderThanDefault } from '../../config/retention-settings';
 import type { InputRecord } from './input-records';
 import { tell } from './output';
 
@@ -31,8 +31,7 @@ export function oldRecordKeeper(
   return async (batch) => {
     if (isDecided) return;
     const nowMs = Date.now();
-    const expiredMs = nowMs - Number(defaultRetention(RETENTION_TIME));
-    const old = batch.find(({ timestamp }) => timestamp >= 0 && timestamp < expiredMs);
+    const old = batch.find(({ timestamp }) => isOlderThanDefault(timestamp, nowMs));
     if (old !== undefined) {
       isDecided = true;
       const warn = (message: string): void => tell(`Warning: Line ${old.line}: ${message}\n`);

@@ -1,5 +1,7 @@
 /** Explains in plain text the state of the replicas on this broker. */
+
 import type { DiskSpace } from '../../../storage';
+import { isOlderThanDefault } from '../../config/retention-settings';
 import { PartitionReplica } from '../../partition/replica/partition';
 import { Operation, Resource } from '../../security/authorizer/actions';
 import type { Reports } from '../../telemetry/reports';
@@ -85,15 +87,23 @@ function explainPartition(leader: PartitionReplica): string[] {
   return lines;
 }
 
-function whatIsKept({ config, log, name, startOffset }: PartitionReplica, nowMs: number): string[] {
+function whatIsKept(
+  { config, log, name, startOffset, topicName }: PartitionReplica,
+  nowMs: number,
+): string[] {
   const { cleanupPolicies, retentionBytes, retentionMs } = config;
   const lines: string[] = [];
   if (cleanupPolicies.compact)
     lines.push(`${name}: compacted up to offset ${log.cleanedOffset}; the newest segment is never compacted`);
   const oldest = log.segments.find(({ nextOffset }) => nextOffset > startOffset);
   if (!cleanupPolicies.delete || oldest === undefined) return lines;
-  if (retentionMs < 0) lines.push(`${name}: records are kept forever (retention.ms=-1)`);
-  else if (oldest.maxTimestamp >= 0) {
+  if (retentionMs < 0) {
+    // That release stored its guess exactly like a user's setting, and only for a record that was old.
+    const mayBeGuess =
+      config.unlimitedRetention === 'own' && isOlderThanDefault(oldest.firstTimestamp, nowMs);
+    const hint = `. If you did not set that, release 0.8.0 did when it loaded old records. To delete what the broker's retention deletes, run: pyralog topic alter ${topicName} --delete retention.ms`;
+    lines.push(`${name}: records are kept forever (retention.ms=-1)${mayBeGuess ? hint : ''}`);
+  } else if (oldest.maxTimestamp >= 0) {
     const dueMs = oldest.maxTimestamp + retentionMs;
     const when = dueMs <= nowMs ? 'with the next check' : `after ${timeText(dueMs)}`;
     lines.push(`${name}: records below ${oldest.nextOffset} go ${when} (retention.ms=${retentionMs})`);

@@ -1,6 +1,7 @@
 import {
   AlterConfigsRequest,
   AlterConfigsResponse,
+  apiByKey,
   ErrorCode,
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
@@ -266,3 +267,31 @@ test.each(Object.keys(HOLDS))(
     expect(isKept(broker, 't')).toBe(true);
   },
 );
+
+test('explain names a retention that release 0.8.0 may have guessed for a topic, and its advice ends it', async () => {
+  const broker = await startSimulatedBroker();
+  for (const [topic, ageDays, value] of [
+    ['guessed', 20, '-1'],
+    ['young', 3, '-1'],
+    ['held', 20, HOLDS['retention.ms']!],
+  ] as const) {
+    await writeAged(broker, topic, ageDays);
+    // That release stored nothing but this setting.
+    await alterConfigs(broker, ResourceType.topic, topic, { 'retention.ms': value });
+  }
+  const next = await broker.restart('power', SOON);
+  const advised: string[][] = [];
+  for (const topic of ['guessed', 'young', 'held']) {
+    const reportQuery = Buffer.from(JSON.stringify({ name: 'explain-topic', topic }));
+    const { request, response } = apiByKey(60)!;
+    const body = { includeClusterAuthorizedOperations: false, reportQuery };
+    const text = String(((await next.request(request, response, 2, body)) as { report: Buffer }).report);
+    expect(text).toContain('kept forever');
+    const advice = /release 0\.8\.0 did .* topic alter (\S+) --delete ([\w.]+)/.exec(text);
+    if (advice !== null) advised.push(advice.slice(1));
+  }
+  expect(advised).toEqual([['guessed', 'retention.ms']]);
+  await alterConfigs(next, ResourceType.topic, 'guessed', { 'retention.ms': null });
+  await elapse(next.world, 300);
+  expect(['guessed', 'young', 'held'].map((topic) => isKept(next, topic))).toEqual([false, true, true]);
+});
