@@ -1,5 +1,6 @@
 /** What each error code means for the developer of a client, and what ends it. An error without a row is a problem too. */
 import { ErrorCode, type ErrorName, errorName, errorOf } from '../../../protocol';
+import { STANDARD_AUTHORIZER } from '../../config/protections';
 import { ABORT_CAUTION, NEW_GROUP_CAUTION, SEEK_CAUTION } from '../../text/cautions';
 
 /** Healthy clients get these as a step of the protocol, or as the response to "does it exist?". */
@@ -112,10 +113,7 @@ export const ROWS: Partial<Record<ErrorName, Readonly<Row>>> = {
     'The client keeps sending requests to a broker that is not its coordinator.',
     `Each broker needs its own address in advertised.listeners, not that of a load balancer. ${CHECK_CLUSTER}`,
   ],
-  COORDINATOR_NOT_AVAILABLE: [
-    'No coordinator is available.',
-    `offsets.topic.replication.factor and transaction.state.log.replication.factor must not exceed the number of brokers. ${CHECK_CLUSTER}`,
-  ],
+  COORDINATOR_NOT_AVAILABLE: ['No coordinator is available.', CHECK_CLUSTER],
   LISTENER_NOT_FOUND: [
     'The leader has no listener with the name of the one that the client uses.',
     'Define the listener on every broker.',
@@ -191,7 +189,10 @@ export const ROWS: Partial<Record<ErrorName, Readonly<Row>>> = {
   CLUSTER_AUTHORIZATION_FAILED: DENIED,
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED: DENIED,
   DELEGATION_TOKEN_AUTHORIZATION_FAILED: DENIED,
-  SECURITY_DISABLED: ['The broker has no authorizer.', 'Set authorizer.class.name before you create ACLs.'],
+  SECURITY_DISABLED: [
+    'The broker has no authorizer.',
+    `Set authorizer.class.name to ${STANDARD_AUTHORIZER}, and name your own principal in super.users. All other clients are then denied until ACLs allow them.`,
+  ],
   UNSUPPORTED_SASL_MECHANISM: [
     'The SASL mechanism of the client is not enabled.',
     'Set sasl.mechanism to one of the sasl.enabled.mechanisms of the listener.',
@@ -246,10 +247,7 @@ export const ROWS: Partial<Record<ErrorName, Readonly<Row>>> = {
     'Batches of an idempotent producer keep arriving with gaps in their sequence numbers.',
     'Keep max.in.flight.requests.per.connection at 5 or less, or 1 in KafkaJS, and restart the producer.',
   ],
-  UNKNOWN_PRODUCER_ID: [
-    'The broker no longer knows the id of the producer.',
-    'Create a new producer, and raise producer.id.expiration.ms if it is idle for long.',
-  ],
+  UNKNOWN_PRODUCER_ID: ['The broker no longer knows the id of the producer.', 'Create a new producer.'],
   TRANSACTION_ABORTABLE: [
     'The transactions of the producer keep failing.',
     'End each transaction within transaction.timeout.ms. The producer must abort a failed one, which discards its records, and send them again in the next.',

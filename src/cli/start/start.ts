@@ -276,7 +276,9 @@ function controlsOf(
   const liveClients = hasLiveClients(options, process.env);
   if (testControls === undefined && faults === undefined) return null;
   if (testControls !== undefined && configs[0]!.value('admin.port') === '-1')
-    throw new UsageError('--test-controls: there is no admin port; add --admin-port 9644');
+    throw new UsageError(
+      `--test-controls: there is no admin port; ${options.adminPort === undefined ? 'add' : 'change the flag to'} --admin-port 9644`,
+    );
   const controls = new TestControls((message) => logger.warn(message), liveClients, loadRecordSchemas);
   controls.expectNodes(configs);
   if (faults !== undefined)

@@ -1,11 +1,24 @@
 // Follows the advice about quorums and links word for word. Node 1 is the only voter, unless a case says otherwise.
 import { generateKeyPairSync } from 'node:crypto';
+import {
+  errorName,
+  FindCoordinatorRequest,
+  FindCoordinatorResponse,
+  MetadataRequest,
+  MetadataResponse,
+  OffsetCommitRequest,
+  OffsetCommitResponse,
+  ProduceRequest,
+  ProduceResponse,
+} from '../../../protocol';
 import { loadBrokerConfig } from '../../../src/config/broker-config';
 import { readEnvironment } from '../../../src/config/environment/environment';
 import { ClusterWorld } from '../../support/cluster-world';
+import { textBatch } from '../../support/fixtures';
 import { jwkOf, signedJwt } from '../../support/jwt';
 import { loginOf } from '../../support/link-security';
 import { MovingCluster } from '../../support/moving-cluster';
+import { problemsOf, problemText } from '../../support/problems';
 import { followed, type Lines, type Step, set, setTo } from '../../support/remedies';
 import { containerOf } from './environment/compose-brokers';
 
@@ -91,6 +104,71 @@ test('an empty node with another cluster id joins after the advice', async () =>
   const { serving } = await restart(cluster, { 2: followed(given, messages, [/ Set (\S+)=(\S+), or/, set]) });
   expect([serving, cluster.broker(2).clusterId]).toEqual([[1, 2], clusterId]);
 });
+
+/** What the brokers list after a client has kept trying for longer than a failover takes. */
+async function problemsAfter(cluster: ClusterWorld, attempt: () => Promise<unknown>): Promise<string[]> {
+  for (let second = 0; second < 17; second++) await attempt().then(() => cluster.pass(1_000));
+  return cluster.running.flatMap(({ broker }) => problemsOf(broker!).map(problemText));
+}
+
+test('a producer that lacks replicas writes after the advice', async () => {
+  const cluster = await MovingCluster.with([[1, 2, 3]], { nodeIds: [1, 2, 3], config: ONE_VOTER });
+  await cluster.set('topic', { 'min.insync.replicas': '3' });
+  expect(await cluster.write('a')).toBe('NONE');
+  await cluster.stop(3);
+  await cluster.pass(35_000);
+  const problems = await problemsAfter(cluster, () => cluster.write('refused'));
+  await cluster.set('topic', followed({}, problems, [/Lower (\S+) of the topic only if/, setTo('2')]));
+  await cluster.pass(1_000);
+  expect([await cluster.write('b'), await cluster.read()]).toEqual(['NONE', 'a b']);
+});
+
+test.each(['not-leader-or-follower', 'not-coordinator'])(
+  'behind a load balancer, a client with %s reaches its broker after the advice',
+  async (code) => {
+    const listenerOf = (id: number) => `PLAINTEXT://10.0.0.${id}:9092`;
+    const cluster = await MovingCluster.with([[2]], { nodeIds: [1, 2], config: ONE_VOTER });
+    expect(await cluster.write('a')).toBe('NONE');
+    // The balancer chooses broker 1.
+    const given = { 'advertised.listeners': listenerOf(1), 'offsets.topic.replication.factor': '1' };
+    await restart(cluster, { 1: given, 2: given });
+    const nodeAt = (host: string): number => Number(host.at(-1));
+    async function write(): Promise<string[]> {
+      const { brokers } = await cluster.request(1, MetadataRequest, MetadataResponse, 12, { topics: [] });
+      const leader = nodeAt(brokers.find(({ nodeId }) => nodeId === 2)!.host);
+      const topicData = [{ name: 't', partitionData: [{ index: 0, records: textBatch('b') }] }];
+      const body = { acks: -1, timeoutMs: 5_000, topicData };
+      const { responses } = await cluster.request(leader, ProduceRequest, ProduceResponse, 9, body);
+      return [errorName(responses[0]!.partitionResponses[0]!.errorCode)];
+    }
+    async function commit(): Promise<string[]> {
+      const errors = new Set<string>();
+      for (const key of 'abcdef') {
+        const { host } = await cluster.request(1, FindCoordinatorRequest, FindCoordinatorResponse, 3, {
+          key,
+        });
+        const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: null }];
+        const body = { groupId: key, memberId: '', topics: [{ name: 't', partitions }] };
+        const { topics } = await cluster.request(
+          nodeAt(host),
+          OffsetCommitRequest,
+          OffsetCommitResponse,
+          8,
+          body,
+        );
+        errors.add(errorName(topics[0]!.partitions[0]!.errorCode));
+      }
+      return [...errors];
+    }
+    const attempt = code === 'not-coordinator' ? commit : write;
+    const problems = await problemsAfter(cluster, attempt);
+    const advice = new RegExp(`^${code}: .* Each broker needs its own address in (\\S+), not`);
+    const own = (id: number) => followed(given, problems, [advice, setTo(listenerOf(id))]);
+    await restart(cluster, { 1: own(1), 2: own(2) });
+    await cluster.pass(3_000);
+    expect([await attempt(), (await cluster.read())[0]]).toEqual([['NONE'], 'a']);
+  },
+);
 
 const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
 const FILES = {

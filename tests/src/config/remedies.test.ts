@@ -1,6 +1,8 @@
 // Follows the advice about settings word for word, on a directory with records. Other advice is followed elsewhere:
 // - TLS, certificates, SASL, OAuth, unused users and data directories: remedies-at-start.slow.test.ts
 // - quorums, roles, ids, links and waiting nodes: remedies-in-clusters.test.ts and environment/several-brokers.test.ts
+// - flags of `pyralog start`: ../cli/start/remedies.slow.test.ts
+// - the problems of clients: remedies-for-clients.test.ts
 // - a node without the authorizer: ../security/authorizer/stored-acls.test.ts
 // - a retention that is left out: ../broker/kept-retention.test.ts
 import { type BrokerConfig, loadBrokerConfig } from '../../../src/config/broker-config';
