@@ -81,6 +81,7 @@ export async function startApiServer<Client>(options: ApiServerOptions<Client>):
   const admit = async (request: IncomingMessage, response: ServerResponse, client: Client): Promise<void> => {
     // Its response may have closed already, and would never release the share.
     if (request.socket.destroyed) return;
+    deliveries.noteRequest(request.socket);
     const principal = options.principalOf(client, request);
     const hasShare = principal !== null && requests.maybeTake(principal);
     if (hasShare) connections.protect(request, response);

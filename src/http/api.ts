@@ -4,10 +4,11 @@ import type { MemoryAccount } from './memory';
 import type { RequestError } from './response';
 
 /**
- * `written`: the system has taken the last byte of the response. `lost`: the client may lack a part of it. That can follow
- * `written`, if the connection is reset.
+ * `arrived`: the client's machine has acknowledged the response, except perhaps for a part that it may acknowledge a moment later.
+ * `overdue`: it has not done so after all, and one of the others follows. `lost`: the client may lack a part of the response. That
+ * can follow `arrived`, if the client resets the connection, as it does when it closes with unread data.
  */
-export type Delivery = 'written' | 'lost';
+export type Delivery = 'arrived' | 'overdue' | 'lost';
 
 export interface ApiRequest {
   readonly method: string;

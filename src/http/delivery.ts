@@ -5,9 +5,14 @@ import { loadSocketOptions } from '../host/node/kernel-buffers';
 import type { Delivery } from './api';
 import { hasProxyHeader } from './host-check';
 
+/** The kernel has no event for an acknowledgement, so it is asked at intervals that grow to this one. */
+const POLL_MS_MAX = 50;
+/** A client delays the acknowledgement of its last segment. Waiting for that would slow down every client with several connections. */
+const DELAYED_ACK = { sizeBytes: 65_536, ms: 200 } as const;
+
 export class Deliveries {
-  /** Stops watching the last response of each connection. */
-  readonly #stops = new WeakMap<Socket, () => void>();
+  /** For the last watched response of each connection. */
+  readonly #watches = new WeakMap<Socket, { poll(): void; stop(): void }>();
   #kernel: ReturnType<typeof loadSocketOptions> | undefined;
 
   watch(request: IncomingMessage, response: ServerResponse, listener: (delivery: Delivery) => void): void {
@@ -16,31 +21,66 @@ export class Deliveries {
       // Node also emits this event for a write that the end of the connection has cancelled.
       if (request.socket.destroyed) return;
       response.off('close', onUnfinished);
-      listener('written');
-      this.#watchEnd(request, () => listener('lost'));
+      this.#watchWritten(request, listener);
     });
   }
 
-  #watchEnd({ headers, socket }: IncomingMessage, onLost: () => void): void {
+  /** A request acknowledges the response before it on its connection, so it need not wait for the next poll. */
+  noteRequest(socket: Socket): void {
+    this.#watches.get(socket)?.poll();
+  }
+
+  #unacknowledgedBytes(socket: Socket): number {
+    if (this.#kernel === undefined) this.#kernel = loadSocketOptions();
+    // The end of the stream need not be acknowledged.
+    return (this.#kernel?.unacknowledgedBytes(socket) ?? 0) - Number(socket.writableEnded);
+  }
+
+  #watchWritten({ headers, socket }: IncomingMessage, listener: (delivery: Delivery) => void): void {
     const { bytesRead } = socket;
-    const lose = (): void => {
-      stop();
+    const writtenMs = performance.now();
+    const settled = Promise.withResolvers<void>();
+    let isSettled = false;
+    let hasArrived = false;
+    let timer: NodeJS.Timeout | undefined;
+    const settle = (): void => {
+      isSettled = true;
+      clearTimeout(timer);
+      settled.resolve();
+    };
+    const stop = (): void => {
+      settle();
+      socket.off('end', onEnd).off('timeout', onEnd).off('error', onEnd);
+    };
+    const poll = (delayMs = 1): void => {
+      if (isSettled) return;
+      clearTimeout(timer);
+      const sizeBytes = this.#unacknowledgedBytes(socket);
+      if (sizeBytes <= 0) settle();
+      else timer = setTimeout(poll, delayMs, Math.min(2 * delayMs, POLL_MS_MAX)).unref();
+      const mayBeDelayed =
+        sizeBytes <= DELAYED_ACK.sizeBytes && performance.now() - writtenMs < DELAYED_ACK.ms;
+      if (hasArrived === (isSettled || mayBeDelayed)) return;
+      hasArrived = !hasArrived;
+      listener(hasArrived ? 'arrived' : 'overdue');
+    };
+    const onEnd = (error?: Error): void => {
+      // A client that closes with unread data resets the connection, but some proxies reset every one that they no longer need.
+      const isBroken = error === undefined ? this.#unacknowledgedBytes(socket) > 0 : !hasProxyHeader(headers);
       // A client that has sent another request had read the response.
-      if (socket.bytesRead === bytesRead) onLost();
+      if (!isBroken || socket.bytesRead > bytesRead) return poll();
+      stop();
+      listener('lost');
     };
-    // A client that has received everything acknowledges it when it closes, except perhaps the end of the stream.
-    const onEnd = (): void => {
-      if (this.#kernel === undefined) this.#kernel = loadSocketOptions();
-      if ((this.#kernel?.unacknowledgedBytes(socket) ?? 0) > Number(socket.writableEnded)) lose();
-    };
-    const stop = (): void => void socket.off('end', onEnd).off('timeout', onEnd).off('error', lose);
-    this.#stops.get(socket)?.();
-    this.#stops.set(socket, stop);
+    this.#watches.get(socket)?.stop();
+    this.#watches.set(socket, { poll, stop });
     // The event `close` would be too late: the client's next request can arrive on another connection before it.
-    socket.prependListener('end', onEnd).prependListener('timeout', onEnd);
-    // A client that closes with unread data resets the connection, but some proxies reset every one that they no longer need.
-    if (!hasProxyHeader(headers)) socket.on('error', lose);
+    socket.prependListener('end', onEnd).prependListener('timeout', onEnd).on('error', onEnd);
     // After `Connection: close`, the socket stays until the client closes too. With TLS, the unread alert would cause a reset.
-    if (!('encrypted' in socket)) socket.destroySoon = () => void socket.end();
+    socket.destroySoon =
+      'encrypted' in socket
+        ? () => void settled.promise.then(() => socket.end(() => socket.destroy()))
+        : () => void socket.end();
+    poll();
   }
 }

@@ -1,4 +1,4 @@
 import type { ApiRequest } from '../../src/http/api';
 
 /** For a request without a connection, whose response always arrives. */
-export const deliveredAtOnce: ApiRequest['watchDelivery'] = (listener) => listener('written');
+export const deliveredAtOnce: ApiRequest['watchDelivery'] = (listener) => listener('arrived');

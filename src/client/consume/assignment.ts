@@ -88,10 +88,13 @@ export class Assignment {
   }
 
   /** Returns a function that moves positions. It does not affect a partition that loses its position before the call. */
-  mover(): (targets: readonly PartitionOffset[]) => void {
+  mover(isOnlyBack = false): (targets: readonly PartitionOffset[]) => void {
     const entries = this.#entries;
     return (targets) => {
-      for (const target of targets) entries.get(partitionKey(target))!.offset = target.offset;
+      for (const target of targets) {
+        const entry = entries.get(partitionKey(target))!;
+        if (!isOnlyBack || target.offset < (entry.offset ?? 0)) entry.offset = target.offset;
+      }
     };
   }
 

@@ -60,6 +60,8 @@ export interface Snapshot {
   isStale(): boolean;
   /** Moves the consumer past records that were read. */
   advance(positions: readonly PartitionOffset[]): void;
+  /** Moves the consumer back to records that must be read again, unless it is before them already. */
+  rewind(positions: readonly PartitionOffset[]): void;
 }
 
 export const METADATA_AGE_MS_MAX = 5_000;
@@ -222,6 +224,7 @@ export class ManagedConsumer {
         missing: this.#assigned.partitions.filter((one) => !this.#exists(one)),
         isStale: () => version !== this.#version || this.#needsJoin,
         advance: this.#assigned.mover(),
+        rewind: this.#assigned.mover(true),
       };
     });
   }

@@ -3,7 +3,9 @@
 import { once } from 'node:events';
 import { createServer, get as httpGet } from 'node:http';
 import { connect, type Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { fixedShare } from '../../../src/base/descriptor-ledger';
+import { loadSocketOptions } from '../../../src/host/node/kernel-buffers';
 import type { Api, ApiRequest, ApiResponse } from '../../../src/http/api';
 import { type ApiLimits, type ApiServer, startApiServer } from '../../../src/http/api-server';
 import { mediaTypeOf, negotiate } from '../../../src/http/media-types';
@@ -41,7 +43,7 @@ test.each([
 describe('the server', () => {
   let server: ApiServer;
   let sockets: Socket[];
-  let serverSockets: { closed: boolean }[];
+  let serverSockets: { closed: boolean; socket: Socket }[];
   let memory: HttpMemory;
   let errors: string[];
   const text = (status: number, body: string): ApiResponse => ({ status, headers: {}, body: [body] });
@@ -68,7 +70,7 @@ describe('the server', () => {
       logger: { error: (_fields: unknown, message?: string) => void errors.push(message!) },
       createServer: (listener) =>
         createServer((request, response) => listener(request, response, null)).on('connection', (socket) => {
-          const state = { closed: false };
+          const state = { closed: false, socket };
           serverSockets.push(state);
           socket.once('close', () => Object.assign(state, { closed: true }));
         }),
@@ -105,11 +107,11 @@ describe('the server', () => {
   const reset = (socket: Socket): void => void socket.resetAndDestroy();
 
   test.each<[string, string, (socket: Socket) => unknown, string]>([
-    ['is closed', get('/'), (socket) => socket.end(), 'written'],
-    ['is reset', get('/'), reset, 'written lost'],
+    ['is closed', get('/'), (socket) => socket.end(), 'arrived'],
+    ['is reset', get('/'), reset, 'arrived lost'],
     ['is reset during the body', get('/endless'), reset, 'lost'],
-    ['is closed by both sides', getWith('/', 'connection: close'), (socket) => socket.end(), 'written'],
-    ['is reset by a proxy', 'GET / HTTP/1.1\r\nhost: x\r\nvia: 1.1 x\r\n\r\n', reset, 'written'],
+    ['is closed by both sides', getWith('/', 'connection: close'), (socket) => socket.end(), 'arrived'],
+    ['is reset by a proxy', 'GET / HTTP/1.1\r\nhost: x\r\nvia: 1.1 x\r\n\r\n', reset, 'arrived'],
     [
       'is reset after another request',
       get('/'),
@@ -118,7 +120,7 @@ describe('the server', () => {
         await receive(socket, 'end');
         reset(socket);
       },
-      'written',
+      'arrived',
     ],
   ])('reports the delivery of a response whose connection %s', async (_title, request, end, expected) => {
     const deliveries: string[] = [];
@@ -129,6 +131,7 @@ describe('the server', () => {
     });
     const socket = send(request);
     await receive(socket, 'body');
+    if (expected !== 'lost') await waitUntil('the response has arrived', () => deliveries.length > 0);
     await end(socket);
     await waitUntil('the end of the connection', () => serverSockets.every(({ closed }) => closed));
     expect(deliveries.join(' ')).toBe(expected);
@@ -136,24 +139,24 @@ describe('the server', () => {
 
   // The response fits into the server's buffer, and not into the client's, so some of it is on its way, as on a slow link.
   (process.platform === 'linux' ? test : test.skip).each([
-    ['connection: keep-alive', false, 'written lost'],
-    ['connection: close', false, 'written lost'],
-    ['via: 1.1 x', false, 'written lost'],
-    ['connection: keep-alive', true, 'written'],
-    ['connection: close', true, 'written'],
-    ['via: 1.1 x', true, 'written'],
+    ['connection: keep-alive', false, 'lost'],
+    ['connection: close', false, 'lost'],
+    ['via: 1.1 x', false, 'lost'],
+    ['connection: keep-alive', true, 'arrived'],
+    ['connection: close', true, 'arrived'],
+    ['via: 1.1 x', true, 'arrived'],
   ])(
     'with %s, a client that closes without a reset and has read all (%s) gets "%s"',
     async (header, reads, expected) => {
       const deliveries: string[] = [];
+      let isWritten = false;
       await start((exchange) => {
         exchange.watchDelivery((delivery) => deliveries.push(delivery));
+        exchange.signal.addEventListener('abort', () => (isWritten = true));
         return text(200, `${'x'.repeat(600_000)}end`);
       });
       const socket = send(getWith('/', header));
-      await (reads
-        ? receive(socket, 'end')
-        : waitUntil('the response is written', () => deliveries.length > 0));
+      await (reads ? receive(socket, 'end') : waitUntil('the response is written', () => isWritten));
       socket.end();
       await waitUntil('the end of the connection', () => serverSockets.every(({ closed }) => closed));
       expect(deliveries.join(' ')).toBe(expected);
@@ -164,13 +167,15 @@ describe('the server', () => {
     let events: string[];
     async function requestLarge(header: string, limits: Partial<ApiLimits> = {}): Promise<Socket> {
       events = [];
+      let first: ApiRequest | undefined;
       await start((exchange) => {
+        first ??= exchange;
         if (exchange.target === '/next') events.push('next');
         else if (exchange.target === '/') exchange.watchDelivery((delivery) => events.push(delivery));
-        return text(200, exchange.target === '/' ? 'x'.repeat(600_000) : 'end');
+        return text(200, exchange.target === '/' ? `${'x'.repeat(600_000)}end` : 'end');
       }, limits);
       const socket = send(getWith('/', header));
-      await waitUntil('the response is written', () => events.length > 0);
+      await waitUntil('the response is written', () => first?.signal.aborted === true);
       return socket;
     }
 
@@ -184,13 +189,45 @@ describe('the server', () => {
       await end(first);
       second.write(get('/next'));
       await waitUntil('the next request', () => events.includes('next'));
-      expect(events).toEqual(['written', 'lost', 'next']);
+      expect(events).toEqual(['lost', 'next']);
+    });
+
+    test('arrives only when the client takes it, although its connection stays silent', async () => {
+      const first = await requestLarge('connection: keep-alive');
+      await receive(send(get('/next')), 'end');
+      await receive(first, 'end');
+      await waitUntil('the response has arrived', () => events.length > 1);
+      expect(events).toEqual(['next', 'arrived']);
+    });
+
+    test('is overdue if its last bytes remain unacknowledged', async () => {
+      events = [];
+      await start((exchange) => {
+        exchange.watchDelivery((delivery) => events.push(delivery));
+        async function* fillWindow(): AsyncGenerator<string> {
+          while (loadSocketOptions()!.unacknowledgedBytes(serverSockets[0]!.socket) < 20_000) {
+            yield 'x'.repeat(10_000);
+            await delay(5);
+          }
+          // What only waits for a delayed acknowledgement is gone after this time.
+          await delay(60);
+          if (loadSocketOptions()!.unacknowledgedBytes(serverSockets[0]!.socket) < 10_000)
+            yield* fillWindow();
+          else yield 'end';
+        }
+        return { status: 200, headers: {}, body: fillWindow() };
+      });
+      const socket = send(get('/'));
+      await waitUntil('the response is overdue', () => events.includes('overdue'));
+      await receive(socket, 'end');
+      await waitUntil('the response has arrived', () => events.length === 3);
+      expect(events).toEqual(['arrived', 'overdue', 'arrived']);
     });
 
     test('is lost if its connection times out', async () => {
       await requestLarge('connection: close', { idleTimeoutMs: 300 });
       await waitUntil('the end of the connection', () => serverSockets.every(({ closed }) => closed));
-      expect(events).toEqual(['written', 'lost']);
+      expect(events).toEqual(['lost']);
     });
   });
 

@@ -24,13 +24,13 @@ import { type PageResources, READ_TIMEOUT_MS_MAX } from './page';
 type PeerRequest =
   | { readonly kind: 'find'; readonly key: string }
   /** `cancel` means that the client is gone, or that the response was lost. */
-  | { readonly kind: 'cancel' | 'written'; readonly key: string; readonly id: string }
+  | { readonly kind: 'cancel' | 'arrived' | 'overdue'; readonly key: string; readonly id: string }
   | {
       readonly kind: 'run';
       readonly key: string;
       readonly id: string;
       readonly request: InstanceRequest;
-      /** Release 0.8.0 omits it, and sends no `written`. */
+      /** Release 0.8.0 omits it, and sends no `arrived`. */
       readonly reportsDelivery?: true;
     };
 
@@ -48,6 +48,7 @@ const FIND_TIMEOUT_MS = 5_000;
 /** The memory of a subscription or assignment, for each byte of its JSON. */
 const STATE_FACTOR = 8;
 const KNOWN_OWNERS_MAX = 1_024;
+const WATCHED_READS_MAX = 64;
 
 const toMessage = (head: PeerRequest | PeerResponse, body: Buffer | string = ''): Buffer =>
   Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), Buffer.from(body)]);
@@ -68,8 +69,8 @@ interface Entry {
   readonly timer: NodeJS.Timeout;
   /** The ids of forwarded requests whose clients are still waiting. */
   readonly forwarded: Set<string>;
-  /** The last forwarded read that returned records. */
-  watched?: { readonly id: string; readonly listener: (delivery: Delivery) => void };
+  /** The last forwarded reads that returned records, by their ids; oldest first. */
+  readonly watched: Map<string, (delivery: Delivery) => void>;
 }
 
 export class Consumers {
@@ -116,7 +117,14 @@ export class Consumers {
     // Clients often vanish without deleting their instances. Each request restarts the timer when it ends.
     const timer = setTimeout(expire, instanceTimeoutMs).unref();
     // Added first, so that two brokers cannot both succeed.
-    this.#entries.set(key, { instance, principal, stateBytes: 0, timer, forwarded: new Set() });
+    this.#entries.set(key, {
+      instance,
+      principal,
+      stateBytes: 0,
+      timer,
+      watched: new Map(),
+      forwarded: new Set(),
+    });
     if (isNameUnique || (await this.#findOwner(key).catch(() => null)) === null) return;
     await this.#delete(key);
     throw exists;
@@ -186,7 +194,7 @@ export class Consumers {
     this.#instances.release(entry.principal);
     this.#stateBytes.release(entry.principal, entry.stateBytes);
     clearTimeout(entry.timer);
-    const closing = entry.instance.endHandover().then(() => entry.instance.consumer.close());
+    const closing = entry.instance.handover.wait().then(() => entry.instance.consumer.close());
     this.#closing.add(closing);
     await closing;
     this.#closing.delete(closing);
@@ -221,7 +229,7 @@ export class Consumers {
   ): Promise<InstanceResponse | null> {
     if (signal.aborted) return { text: null };
     const id = uniqueId();
-    const tell = (kind: 'cancel' | 'written'): void =>
+    const tell = (kind: 'cancel' | 'arrived' | 'overdue'): void =>
       void this.#send(nodeId, { kind, key, id }, FIND_TIMEOUT_MS).catch(() => {});
     const cancel = (): void => tell('cancel');
     signal.addEventListener('abort', cancel);
@@ -237,7 +245,7 @@ export class Consumers {
       if (head?.kind === 'failed') throw new RestError(head.errorCode, head.message);
       if (head?.kind !== 'done') return null;
       const { awaitsDelivery, contentType, hasText } = head;
-      if (awaitsDelivery) watchDelivery((delivery) => tell(delivery === 'lost' ? 'cancel' : 'written'));
+      if (awaitsDelivery) watchDelivery((delivery) => tell(delivery === 'lost' ? 'cancel' : delivery));
       return { text: hasText ? text!.toString() : null, ...(contentType && { contentType }) };
     } catch (error) {
       cancel();
@@ -278,8 +286,8 @@ export class Consumers {
     if (entry === undefined) return toMessage({ kind: 'absent' });
     const { forwarded, watched } = entry;
     if (head.kind === 'cancel') forwarded.delete(head.id);
-    if (head.kind !== 'find' && head.id === watched?.id)
-      watched.listener(head.kind === 'written' ? 'written' : 'lost');
+    if (head.kind !== 'find' && head.kind !== 'run')
+      watched.get(head.id)?.(head.kind === 'cancel' ? 'lost' : head.kind);
     if (head.kind !== 'run') return toMessage({ kind: 'present' });
     const { id, key, request } = head;
     if (request.operation !== 'delete' && !isOperation(request.operation))
@@ -295,8 +303,9 @@ export class Consumers {
         // The broker that has received the request checks its credentials.
         checkCredentials: async () => {},
         watchDelivery(listener) {
-          entry.watched = { id, listener };
-          if (!head.reportsDelivery) listener('written');
+          watched.set(id, listener);
+          if (watched.size > WATCHED_READS_MAX) watched.delete(watched.keys().next().value!);
+          if (!head.reportsDelivery) listener('arrived');
         },
       };
       const input = {
@@ -308,7 +317,7 @@ export class Consumers {
       };
       const { contentType, text } = await this.#runHere(key, input);
       return toMessage(
-        { kind: 'done', hasText: text !== null, contentType, awaitsDelivery: entry.watched?.id === id },
+        { kind: 'done', hasText: text !== null, contentType, awaitsDelivery: watched.has(id) },
         text ?? '',
       );
     } finally {

@@ -1,4 +1,8 @@
-/** The records of one read on their way to the client. The consumer is past them only while they seem to have arrived. */
+/**
+ * The records of reads on their way to the client. The consumer moves past them only when they have reached the client's
+ * machine, and goes back if their connection later shows that the client has not read them.
+ */
+import { offsetsByKey, partitionKey } from '../../../client/admin/offsets';
 import type { PartitionOffset } from '../../../client/consume/assignment';
 import type { Snapshot } from '../../../client/consume/managed-consumer';
 import type { Delivery } from '../../../http/api';
@@ -9,41 +13,85 @@ import type { Delivery } from '../../../http/api';
  */
 const SENDING_WAIT_MS = 1_000;
 
+interface Response {
+  /** The positions before and after its records, in the partitions that it moves. */
+  readonly from: readonly PartitionOffset[];
+  readonly to: readonly PartitionOffset[];
+  sent: PromiseWithResolvers<void>;
+  state: 'sending' | 'arrived' | 'confirmed' | 'lost';
+}
+
 export class Handover {
-  #state: 'sending' | Delivery = 'sending';
-  #isOver = false;
-  readonly #sent = Promise.withResolvers<void>();
+  /** Changes when the positions go back, which makes a read in progress stale. */
+  rewindCount = 0;
+  /** Only this response may still advance the positions. */
+  #last: Response | null = null;
 
-  /** @param next  The positions after the records. */
-  constructor(
-    private readonly snapshot: Pick<Snapshot, 'advance' | 'positions'>,
-    private readonly next: readonly PartitionOffset[],
-  ) {}
+  /** @param seekIds  Returns the id of each partition's last seek. */
+  constructor(private readonly seekIds: () => ReadonlyMap<string, string>) {}
 
-  /** Whether the next read repeats the records. */
-  get isRepeated(): boolean {
-    return this.#state !== 'written';
+  /** Whether the next read repeats the records of the last one. */
+  get willRepeat(): boolean {
+    return this.#last?.state === 'sending' || this.#last?.state === 'lost';
   }
 
-  note(delivery: Delivery): void {
-    if (this.#isOver || this.#state === 'lost') return;
-    this.#state = delivery;
-    this.snapshot.advance(delivery === 'written' ? this.next : this.snapshot.positions);
-    this.#sent.resolve();
+  /** Returns the listener for the delivery of a response. @param next  The positions after its records. */
+  begin(
+    { advance, positions, rewind }: Snapshot,
+    next: readonly PartitionOffset[],
+  ): (delivery: Delivery) => void {
+    const [before, after] = [offsetsByKey(positions), offsetsByKey(next)];
+    const isMoved = (one: PartitionOffset): boolean =>
+      before.get(partitionKey(one)) !== after.get(partitionKey(one));
+    const [from, to] = [positions.filter(isMoved), next.filter(isMoved)];
+    this.#last = { from, to, sent: Promise.withResolvers(), state: 'sending' };
+    return this.#listenerOf(this.#last, advance, rewind);
   }
 
-  /** The client has gone on, so the positions no longer follow this response. */
-  async end(): Promise<void> {
-    if (this.#state === 'sending' && !this.#isOver) {
-      const timer = setTimeout(this.#sent.resolve, SENDING_WAIT_MS);
-      await this.#sent.promise;
-      clearTimeout(timer);
-    }
-    this.drop();
+  #listenerOf(response: Response, advance: Snapshot['advance'], rewind: Snapshot['rewind']) {
+    const seekIds = this.seekIds();
+    const isUnsought = (one: PartitionOffset): boolean =>
+      seekIds.get(partitionKey(one)) === this.seekIds().get(partitionKey(one));
+    return (delivery: Delivery): void => {
+      const isLast = response === this.#last;
+      if (response.state === 'sending') {
+        response.sent.resolve();
+        if (!isLast || delivery === 'overdue') return;
+        response.state = delivery;
+        if (delivery === 'arrived') advance(response.to);
+      } else if (
+        response.state === 'arrived' &&
+        (delivery === 'lost' || (delivery === 'overdue' && isLast))
+      ) {
+        response.state = delivery === 'lost' ? delivery : 'sending';
+        response.sent = Promise.withResolvers();
+        rewind(response.from.filter(isUnsought));
+        this.rewindCount++;
+        if (!isLast) this.#last = null;
+      }
+    };
   }
 
-  /** Like `end`, but does not wait. */
+  /** Precedes whatever reads, moves or commits the positions. */
+  async wait(): Promise<void> {
+    if (this.#last?.state !== 'sending') return;
+    const { promise, resolve } = this.#last.sent;
+    const timer = setTimeout(resolve, SENDING_WAIT_MS);
+    await promise;
+    clearTimeout(timer);
+  }
+
+  /** After a read has begun or the client has sought, no earlier response advances the positions any more. */
   drop(): void {
-    this.#isOver = true;
+    this.#last = null;
+  }
+
+  /** A client that commits a record of the last response has read it, whatever becomes of the connection. */
+  noteCommit(offsets: readonly PartitionOffset[]): void {
+    if (this.#last === null) return;
+    const [from, to] = [offsetsByKey(this.#last.from), offsetsByKey(this.#last.to)];
+    const isOfLast = (one: PartitionOffset): boolean =>
+      one.offset > (from.get(partitionKey(one)) ?? one.offset) && one.offset <= to.get(partitionKey(one))!;
+    if (this.#last.state === 'arrived' && offsets.some(isOfLast)) this.#last.state = 'confirmed';
   }
 }

@@ -125,19 +125,18 @@ const FORWARDED_RECORD_LENGTH_MAX = 4 * 1024 * 1024;
 /** How long a read waits for the group, besides its timeout. */
 export const JOIN_WAIT_MS = 20_000;
 const WAITING_REQUESTS_MAX = 32;
-/** These operations do not show that the client has received the last records. */
+/** These operations do not depend on the positions. */
 const QUERIES: readonly Operation[] = ['subscription', 'assignment', 'committed'];
 
 export class Instance {
   readonly consumer: ManagedConsumer;
+  readonly handover = new Handover(() => this.#seekIds);
   /** Requests in progress. */
   requestCount = 0;
   #readCount = 0;
   #lastRead: Promise<unknown> = Promise.resolve();
   /** Of the last event stream, even if it has ended; null after an ordinary read. */
   #cursor: StreamCursor | null = null;
-  /** Of the last ordinary read that returned records. */
-  #handover: Handover | null = null;
   /** See `StreamCursor.begin`. */
   #seekIds: ReadonlyMap<string, string> = new Map();
 
@@ -160,16 +159,11 @@ export class Instance {
     }
     this.requestCount++;
     try {
-      if (!QUERIES.includes(operation)) await this.endHandover();
+      if (!QUERIES.includes(operation)) await this.handover.wait();
       return (await operations[operation](this, input)) ?? { text: null };
     } finally {
       this.requestCount--;
     }
-  }
-
-  /** Precedes whatever reads, moves or commits the positions. */
-  async endHandover(): Promise<void> {
-    await this.#handover?.end();
   }
 
   /** The brokers see the address that created the instance, so they cannot apply the host ACLs of another one. */
@@ -187,16 +181,9 @@ export class Instance {
     return this.#cursor !== null;
   }
 
-  /** Whether the last response seemed to break off. The client may have its records all the same. */
-  get willRepeat(): boolean {
-    return this.#handover?.isRepeated === true;
-  }
-
   /** Makes event streams continue at the positions of these partitions. An empty list stands for all. */
   noteSeek(partitions: readonly TopicPartition[]): void {
-    // A read may have ended while the seek waited for its turn.
-    this.#handover?.drop();
-    this.#handover = null;
+    this.handover.drop();
     const seekId = randomOctets(8).toString('hex');
     const moved = new Set(partitions.map(partitionKey));
     const keys = this.consumer.assignment.map(partitionKey);
@@ -214,10 +201,8 @@ export class Instance {
     const text = await this.#readInTurn(input, timeoutMs, (snapshot) => ({
       from: snapshot.positions,
       finish: (page) => {
-        const handover = page.records.length > 0 ? new Handover(snapshot, page.positions) : null;
-        this.#handover = handover;
-        if (handover === null) snapshot.advance(page.positions);
-        else input.watchDelivery((delivery) => handover.note(delivery));
+        if (page.records.length === 0) snapshot.advance(page.positions);
+        else input.watchDelivery(this.handover.begin(snapshot, page.positions));
         return jsonList(page.records);
       },
     }));
@@ -247,7 +232,7 @@ export class Instance {
   ): Promise<string | null> {
     const deadlineMs = performance.now() + timeoutMs;
     const read = this.#lastRead
-      .then(() => this.endHandover())
+      .then(() => this.handover.wait())
       .then(() => this.#read(input, deadlineMs, begin));
     this.#lastRead = read.then(
       () => {},
@@ -261,7 +246,8 @@ export class Instance {
     requestedDeadlineMs: number,
     begin: (snapshot: Snapshot) => Reading,
   ): Promise<string | null> {
-    const { config, consumer, context } = this;
+    const { config, consumer, context, handover } = this;
+    handover.drop();
     const query = queryFields(input.query);
     const included = (query.text('include')?.split(',') ?? []).map((name) =>
       choiceOf(name, 'include', ['headers', 'timestamp']),
@@ -289,10 +275,12 @@ export class Instance {
     const lastDeadlineMs = deadlineMs + JOIN_WAIT_MS;
     for (let isFirst = true; !input.isCancelled(); isFirst = false) {
       const startMs = performance.now();
+      const { rewindCount } = handover;
       const snapshot = await within(lastDeadlineMs - startMs, consumer.snapshot());
       if (snapshot === null) break;
       deadlineMs = Math.min(deadlineMs + performance.now() - startMs, lastDeadlineMs);
-      const isCancelled = (): boolean => snapshot.isStale() || input.isCancelled();
+      const isCancelled = (): boolean =>
+        snapshot.isStale() || rewindCount !== handover.rewindCount || input.isCancelled();
       this.checkAddress(
         input,
         'topic',
@@ -417,7 +405,7 @@ const operations = {
   },
 
   async commit(instance: Instance, input: InstanceInput) {
-    const { consumer, group } = instance;
+    const { consumer, group, handover } = instance;
     const body = optionalBody(input.body, ['offsets']);
     // The client names the last record that it has processed.
     const offsets = body && offsetsOf(body)?.map((one) => ({ ...one, offset: one.offset + 1 }));
@@ -432,7 +420,8 @@ const operations = {
         RestErrorCode.ILLEGAL_STATE,
         'The instance cannot know which events of its stream have arrived; send the offsets of the last records that you processed',
       );
-    await consumer.commit(offsets ?? null, instance.hasStreamed || instance.willRepeat);
+    handover.noteCommit(offsets ?? []);
+    await consumer.commit(offsets ?? null, instance.hasStreamed || handover.willRepeat);
     return json([]);
   },
 

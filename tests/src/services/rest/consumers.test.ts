@@ -399,7 +399,13 @@ describe('the instances of three brokers', () => {
     for (let step = 0; step < 30; step++) {
       const { offset, report } = await readOne(random.below(3));
       expect(offset).toBe(next);
-      const deliveries = random.pick<Delivery[]>([['written'], ['lost'], ['written', 'lost']]);
+      const deliveries = random.pick<Delivery[]>([
+        ['arrived'],
+        ['lost'],
+        ['arrived', 'lost'],
+        ['arrived', 'overdue', 'arrived'],
+        ['arrived', 'overdue', 'lost'],
+      ]);
       for (const delivery of deliveries) {
         await run(random.below(3), 'assignment');
         report(delivery);
@@ -407,11 +413,69 @@ describe('the instances of three brokers', () => {
       if (!deliveries.includes('lost')) next++;
       if (random.below(2) === 0) continue;
       await run(random.below(3), 'commit');
-      // The client has gone on, so a reset of its old connection means nothing.
-      report('lost');
       expect(await committed()).toBe(next);
     }
     expect(next).toBeGreaterThan(3);
+  });
+
+  test('skip no record if a reset is seen only after later requests, and repeat none without a reset', async () => {
+    await write('late', ...Array(60).fill('x'));
+    await create(2);
+    await run(2, 'assign', assignment('late'));
+    const random = new SeededRandom(2);
+    const open: Awaited<ReturnType<typeof readOne>>[] = [];
+    let next = 0;
+    for (let step = 0; step < 60; step++) {
+      const read = await readOne(random.below(3));
+      expect(read.offset).toBe(next++);
+      read.report('arrived');
+      open.push(read);
+      await run(random.below(3), random.pick(['assignment', 'commit'] as const));
+      if (random.below(4) > 0) continue;
+      const [broken] = open.splice(Math.max(0, open.length - 1 - random.below(4)), 1);
+      broken!.report('lost');
+      next = Math.min(next, broken!.offset);
+      await run(random.below(3), 'commit');
+      expect((await run(2, 'committed', assignment('late'))).offsets[0].offset).toBe(next);
+    }
+    expect(next).toBeGreaterThan(3);
+  });
+
+  test('repeat an overdue response, although its connection has not ended', async () => {
+    await create(2);
+    await run(2, 'assign', assignment('t'));
+    const { report } = await readOne(0);
+    report('arrived');
+    await run(0, 'assignment');
+    report('overdue');
+    expect((await readOne(0)).offset).toBe(0);
+  });
+
+  test('go back for a late reset while the retry waits for new records', async () => {
+    await write('waiting', 'a');
+    await create(2);
+    await run(2, 'assign', assignment('waiting'));
+    const first = await readOne(2);
+    first.report('arrived');
+    const retry = readOne(2);
+    await run(2, 'committed', assignment('waiting'));
+    first.report('lost');
+    expect((await retry).offset).toBe(0);
+  });
+
+  test.each([
+    ['commit', 1],
+    ['seek', 0],
+  ] as const)('ignore a reset after a %s that names the record', async (operation, skipped) => {
+    await write(`named-${operation}`, 'a', 'b');
+    await create(2);
+    await run(2, 'assign', assignment(`named-${operation}`));
+    const { report } = await readOne(2);
+    report('arrived');
+    const offsets = [{ topic: `named-${operation}`, partition: 0, offset: 1 - skipped }];
+    await run(2, operation, JSON.stringify({ offsets }));
+    report('lost');
+    expect((await readOne(2)).offset).toBe(1);
   });
 
   test('wait for a response that is being sent, and repeat one that makes no progress', async () => {
@@ -420,7 +484,7 @@ describe('the instances of three brokers', () => {
     const first = await readOne(0);
     const parallel = readOne(2);
     await run(2, 'assignment');
-    first.report('written');
+    first.report('arrived');
     const stalled = await parallel;
     const retry = await readOne(2);
     expect([first.offset, stalled.offset, retry.offset]).toEqual([0, 1, 1]);
@@ -435,7 +499,7 @@ describe('the instances of three brokers', () => {
     expect((await readOne(2)).offset).toBe(1);
   });
 
-  test('count a response as written if the forwarding broker is of release 0.8.0', async () => {
+  test('count a response as arrived if the forwarding broker is of release 0.8.0', async () => {
     await create(2);
     await run(2, 'assign', assignment('t'));
     const serve = handlers[2]!;
