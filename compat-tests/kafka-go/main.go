@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/segmentio/kafka-go"
@@ -28,7 +29,7 @@ func main() {
 		}
 	}
 	name := "a single fetch waits for its record beside a group"
-	if err := singleFetch(os.Args[1], os.Args[2]+"-single"); err != nil {
+	if err := singleFetches(os.Args[1], os.Args[2]+"-single"); err != nil {
 		fmt.Printf("not ok %s: %q\n", name, err)
 	} else {
 		fmt.Printf("ok %s\n", name)
@@ -36,41 +37,64 @@ func main() {
 	fmt.Println("end")
 }
 
-// Conn.ReadMessage fails if the broker ends its long poll early. This one sends the same requests as the group's Reader.
-func singleFetch(bootstrap, topic string) error {
+// Conn.ReadMessage fails if the broker ends its long poll early. This one starts with the group's Reader, and sends the same requests.
+func singleFetch(bootstrap, topic string, delay time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Second)
 	defer cancel()
-	client := &kafka.Client{Addr: kafka.TCP(bootstrap)}
+	client := &kafka.Client{Addr: kafka.TCP(bootstrap), Transport: &kafka.Transport{}}
 	topics := []kafka.TopicConfig{{Topic: topic, NumPartitions: 1, ReplicationFactor: 1}}
 	if _, err := client.CreateTopics(ctx, &kafka.CreateTopicsRequest{Topics: topics}); err != nil {
 		return err
 	}
-	writer := &kafka.Writer{Addr: client.Addr, Topic: topic, BatchSize: 1, RequiredAcks: kafka.RequireAll}
+	writer := &kafka.Writer{Addr: client.Addr, Transport: client.Transport, Topic: topic, BatchSize: 1, RequiredAcks: kafka.RequireAll}
 	defer writer.Close()
 	if err := writer.WriteMessages(ctx, kafka.Message{Value: []byte("first")}); err != nil {
 		return err
 	}
-	reader := kafka.NewReader(kafka.ReaderConfig{Brokers: []string{bootstrap}, Topic: topic, GroupID: topic, MaxWait: time.Second})
+	reader := kafka.NewReader(kafka.ReaderConfig{Brokers: []string{bootstrap}, Topic: topic, GroupID: topic})
 	defer reader.Close()
-	if _, err := reader.ReadMessage(ctx); err != nil {
-		return err
-	}
+	// Close waits for the Reader's poll, which a further record ends.
+	defer func() {
+		time.AfterFunc(200*time.Millisecond, func() { writer.WriteMessages(ctx, kafka.Message{Value: []byte("last")}) })
+	}()
+	go func() {
+		if _, err := reader.ReadMessage(ctx); err == nil {
+			time.Sleep(500 * time.Millisecond)
+			writer.WriteMessages(ctx, kafka.Message{Value: []byte("second")})
+		}
+	}()
+	time.Sleep(delay)
 	conn, err := kafka.DialLeader(ctx, "tcp", bootstrap, topic, 0)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
-	_, last, err := conn.ReadOffsets()
+	first, _, err := conn.ReadOffsets()
 	if err != nil {
 		return err
 	}
-	if _, err := conn.Seek(last, kafka.SeekAbsolute); err != nil {
+	if _, err := conn.Seek(first, kafka.SeekAbsolute); err != nil {
 		return err
 	}
-	time.AfterFunc(500*time.Millisecond, func() { writer.WriteMessages(ctx, kafka.Message{Value: []byte("second")}) })
-	conn.SetReadDeadline(time.Now().Add(10 * time.Second))
-	_, err = conn.ReadMessage(1e6)
-	return err
+	for _, expected := range []string{"first", "second"} {
+		conn.SetReadDeadline(time.Now().Add(10 * time.Second))
+		if record, err := conn.ReadMessage(1e6); err != nil || string(record.Value) != expected {
+			return fmt.Errorf("read %q instead of %q: %v", record.Value, expected, err)
+		}
+	}
+	return nil
+}
+
+func singleFetches(bootstrap, prefix string) error {
+	failures := make([]error, 30)
+	var running sync.WaitGroup
+	for index := range failures {
+		running.Go(func() {
+			failures[index] = singleFetch(bootstrap, fmt.Sprint(prefix, index), time.Duration(index)*4*time.Millisecond)
+		})
+	}
+	running.Wait()
+	return errors.Join(failures...)
 }
 
 func printKeys(bootstrap, topic string) {

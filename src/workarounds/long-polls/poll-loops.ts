@@ -1,10 +1,12 @@
 /** Recognizes the consumers that send another Fetch after an empty response. Any other client keeps its wait. */
-import type { FetchRequest } from '../../../protocol';
+import type { FetchRequest, OffsetCommitRequest } from '../../../protocol';
 import { IN_PROCESS_LISTENER } from '../../config/in-process-listener';
 import type { RequestContext } from '../../handlers/common/handler';
 import { isLibrdkafka } from '../../telemetry/client-software';
 import { KafkaJsVersion } from '../kafkajs/signs';
 import type { Wrapper } from '../workaround';
+import { clientOf, REMEMBERED_MAX } from './clients';
+import { KafkaGoReaders, KafkaGoVersion } from './kafka-go-readers';
 
 const JAVA = 'apache-kafka-java';
 const FRANZ_GO = 'kgo';
@@ -15,13 +17,6 @@ const WITHOUT_SESSION = -1;
 const FIRST_VERSION_WITH_SESSIONS = 7;
 const SARAMA_WAIT_MS = 500;
 
-const REMEMBERED_MAX = 10_000;
-const ID_LENGTH_MAX = 256;
-
-const clientOf = ({ connection, header }: RequestContext): string =>
-  `${connection.remoteAddress} ${header.clientId?.slice(0, ID_LENGTH_MAX)}`;
-
-/** When the set is full, it forgets everything, which only gives some consumers their usual waits. */
 function remember(clients: Set<string>, context: RequestContext): void {
   const client = clientOf(context);
   if (clients.size >= REMEMBERED_MAX && !clients.has(client)) clients.clear();
@@ -31,11 +26,16 @@ function remember(clients: Set<string>, context: RequestContext): void {
 export class PollLoops {
   /** KafkaJS does not greet on the connections that fetch, so its others speak for them. */
   readonly #kafkaJsClients = new Set<string>();
+  readonly #kafkaGo = new KafkaGoReaders();
 
   /** By API key. */
   readonly observers: Readonly<Record<number, Wrapper>> = {
-    3: observer((context) => {
+    2: observer((_request, context) => this.#kafkaGo.onLookUp(context)),
+    3: observer((_request, context) => {
       if (context.header.apiVersion === KafkaJsVersion.metadata) remember(this.#kafkaJsClients, context);
+    }),
+    8: observer((request: OffsetCommitRequest, context) => {
+      if (context.header.apiVersion === KafkaGoVersion.offsetCommit) this.#kafkaGo.onCommit(request, context);
     }),
   };
 
@@ -54,8 +54,8 @@ export class PollLoops {
         request.maxWaitMs <= SARAMA_WAIT_MS
       );
     if (software !== undefined) return false;
+    if (header.apiVersion === KafkaGoVersion.fetch) return this.#kafkaGo.onFetch(request, context);
     // @platformatic/kafka is left out, because a stream with `maxFetches` counts empty responses, and no request shows that option.
-    // So is kafka-go: its `Conn.ReadMessage` fetches once, after the same requests as its `Reader`.
     return header.apiVersion === KafkaJsVersion.fetch && this.#kafkaJsClients.has(clientOf(context));
   }
 
@@ -71,8 +71,8 @@ export class PollLoops {
 }
 
 const observer =
-  (observe: (context: RequestContext) => void): Wrapper =>
+  <Request>(observe: (request: Request, context: RequestContext) => void): Wrapper<Request> =>
   (inner, request, context) => {
-    observe(context);
+    observe(request, context);
     return inner.handle(request, context);
   };

@@ -7,7 +7,7 @@ import {
   ListOffsetsRequest,
   type Message,
   MetadataRequest,
-  OffsetFetchRequest,
+  OffsetCommitRequest,
   SyncGroupRequest,
 } from '../../../../protocol';
 import { startGroupBroker } from '../../../support/groups';
@@ -107,13 +107,87 @@ test('the waits grow back within a minute of silence, and are short again after 
   expect([await fetch(17), await fetch(17, { offset: 1 })]).toEqual([0, 100]);
 });
 
-test("kafka-go's single Fetch keeps its wait, even when a group's Reader is about to send the same requests", async () => {
-  const { connect } = await site();
-  const topics = [{ name: 't', partitionIndexes: [0] }];
-  await (await connect()).request(OffsetFetchRequest, 1, { groupId: 'g', topics });
-  const single = await connect();
-  await single.lookUp(4);
-  expect(await single.fetch(10)).toBe(WAIT_MS);
+describe('a poll of kafka-go', () => {
+  const READER_WAIT_MS = 9_000;
+  const usual = { lookUpCount: 4, firstOffset: 0, poll: {} as Fetch, committedOffset: 1, generation: 1 };
+
+  /** The partition has one record. */
+  async function group(changes: Partial<typeof usual> = {}) {
+    const { committedOffset, firstOffset, generation, lookUpCount, poll } = { ...usual, ...changes };
+    const { broker, connect } = await site();
+    await produceTo(broker, 't', batch(['a']));
+    async function read() {
+      const connection = await connect();
+      await connection.lookUp(lookUpCount);
+      await connection.fetch(10, { maxWaitMs: READER_WAIT_MS, offset: firstOffset });
+      const ask = () => connection.sendFetch(10, { maxWaitMs: READER_WAIT_MS, offset: 1, ...poll });
+      return { ask, settled: connection.settled };
+    }
+    async function join() {
+      const member = await connect();
+      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: null }] }];
+      const body = { groupId: 'g', generationIdOrMemberEpoch: generation, memberId: 'm', topics };
+      return async (...waiting: Awaited<ReturnType<typeof read>>[]) => {
+        for (const { ask } of waiting) ask();
+        await elapse(broker.world, 10);
+        await member.request(OffsetCommitRequest, 2, body);
+      };
+    }
+    return { join, read };
+  }
+
+  test("ends once a member has committed its connection's records, and the next polls are short", async () => {
+    const { join, read } = await group();
+    const [commit, reader] = [await join(), await read()];
+    await commit(reader);
+    expect(await reader.settled()).toBe(0);
+    reader.ask();
+    expect(await reader.settled()).toBe(100);
+  });
+
+  test.each<[string, Partial<typeof usual>]>([
+    ['it has looked up less than a Reader', { lookUpCount: 2 }],
+    ['it has a later deadline', { poll: { maxWaitMs: 9_001 } }],
+    ['it has an earlier deadline', { poll: { maxWaitMs: 8_000 } }],
+    ['it wants a batch', { poll: { minBytes: 2 } }],
+    ['it began after the committed record', { firstOffset: 1 }],
+    ['it has not reached the committed record', { committedOffset: 2 }],
+    ['the commit is not of a member', { generation: -1 }],
+  ])('keeps its wait if %s', async (_case, changes) => {
+    const { join, read } = await group(changes);
+    const [commit, reader] = [await join(), await read()];
+    await commit(reader);
+    expect(await reader.settled()).toBeGreaterThan(7_000);
+  });
+
+  test('keeps its wait if it follows the commit, as in a program that reads and commits in turn', async () => {
+    const { join, read } = await group();
+    const [commit, single] = [await join(), await read()];
+    await commit();
+    single.ask();
+    expect(await single.settled()).toBe(READER_WAIT_MS);
+  });
+
+  test.each([0, 1])(
+    'keeps its wait as connection %d of two that are newer than the member',
+    async (index) => {
+      const { join, read } = await group();
+      const commit = await join();
+      const single = [await read(), await read()][index]!;
+      await commit(single);
+      expect(await single.settled()).toBeGreaterThan(7_000);
+    },
+  );
+
+  test('keeps its wait if its connection is older than the member, whose Reader is still recognized', async () => {
+    const { join, read } = await group();
+    const [single, commit] = [await read(), await join()];
+    await commit(single);
+    const reader = await read();
+    await commit(reader);
+    expect(await reader.settled()).toBe(0);
+    expect(await single.settled()).toBeGreaterThan(7_000);
+  });
 });
 
 describe("also with Kafka's timing, a poll", () => {
