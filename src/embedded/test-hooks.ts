@@ -45,12 +45,17 @@ interface TestContext {
   readonly signal?: AbortSignal;
   readonly fullName?: string;
   readonly passed?: boolean;
-  readonly task?: { readonly result?: { readonly state?: string } };
+  readonly task?: { readonly result?: { readonly state?: string; readonly duration?: number } };
 }
 
-/** Only vitest and node:test run these hooks for concurrent tests. Either may leave out the hook that ends a test. */
+/**
+ * Only vitest and node:test run these hooks for concurrent tests. Either may leave out the hook that ends a test.
+ * Vitest sets a test's state before its afterEach hooks, and its duration after them.
+ */
 const isRunning = ({ diagnostic, signal, task }: TestContext): boolean =>
-  diagnostic === undefined ? task?.result?.state === 'run' : signal?.aborted === false;
+  diagnostic === undefined
+    ? task?.result !== undefined && task.result.duration === undefined
+    : signal?.aborted === false;
 
 /** node:test also runs the hooks for subtests, which are parts of their parent. */
 const isPartOf = (test: TestContext | undefined, parent: TestContext): boolean =>
@@ -83,8 +88,6 @@ export function isolateTests(broker: () => { readonly test: Marks } | undefined,
   if (typeof beforeEach !== 'function' || typeof afterEach !== 'function')
     throw new TestControlError('isolateTests: pass { beforeEach, afterEach } of your test runner');
   let afterFailure = false;
-  /** Subtests, and tests that were rejected: they have no reset, and their end is not that of the running test. */
-  const unmarked = new WeakSet<TestContext>();
 
   /** The names of the setups of the blocks that are running, outermost first. */
   const blocks: string[] = [];
@@ -128,25 +131,21 @@ export function isolateTests(broker: () => { readonly test: Marks } | undefined,
       throw new TestControlError('isolateTests: the broker must have started before the first test');
     const other = marks[LATEST_TEST];
     if (test !== undefined && other !== undefined && other !== test && isRunning(other)) {
-      unmarked.add(test);
       if (isPartOf(test, other)) return;
       throw new TestControlError(
         `isolateTests: another test is running on this broker, and a reset would delete its records. ${OVERLAP_REMEDY}`,
       );
     }
-    if (test !== undefined) {
-      unmarked.delete(test);
-      marks[LATEST_TEST] = test;
-    }
+    marks[LATEST_TEST] = test;
     await marks.beginTest();
     await marks.reset({ afterFailure });
   }
 
   async function endTest(this: MochaContext | undefined, ...args: TestContext[]): Promise<void> {
     this?.timeout?.(HOOK_TIMEOUT_MS);
-    if (args[0] !== undefined && unmarked.has(args[0])) return;
-    const marks = broker()?.test;
-    if (marks !== undefined) marks[LATEST_TEST] = undefined;
+    const latest = broker()?.test[LATEST_TEST];
+    // The end of a subtest, or of a test that was rejected, is not that of the running test.
+    if (latest !== undefined && latest !== args[0] && isRunning(latest)) return;
     afterFailure = !hasPassed(this, args[0]);
     if (afterFailure) await delay(STARTING_MS);
     // The next group of tests may start an application of its own.

@@ -43,7 +43,8 @@ describe.each([
     runner: 'vitest',
     start() {
       const result = { state: 'run' };
-      return { context: { task: { result } }, finish: () => Object.assign(result, { state: 'pass' }) };
+      const pass = () => Object.assign(result, { state: 'pass' });
+      return { context: { task: { result } }, pass, finish: () => Object.assign(pass(), { duration: 1 }) };
     },
   },
   {
@@ -51,7 +52,7 @@ describe.each([
     start(fullName: string) {
       const ended = new AbortController();
       const context = { diagnostic() {}, fullName, passed: true, signal: ended.signal };
-      return { context, finish: () => ended.abort() };
+      return { context, pass() {}, finish: () => ended.abort() };
     },
   },
 ])('under $runner', ({ runner, start }) => {
@@ -89,6 +90,27 @@ describe.each([
       expect(calls).toEqual(['begin', 'reset']);
     },
   );
+
+  test("a test that an outer block rejects does not end the first one through an inner block's hook", async () => {
+    const { calls, isolate } = site();
+    const [outer, inner] = [isolate(), isolate()];
+    await outer.begin(start('a').context);
+    for (const { context } of [start('b'), start('c')]) {
+      await expect(outer.begin(context)).rejects.toThrow('start a broker in each');
+      await inner.end(context);
+      await outer.end(context);
+    }
+    expect(calls).toEqual(['begin', 'reset']);
+  });
+
+  test('a test is running until all its hooks have ended', async () => {
+    const { begin, end } = site().isolate();
+    const first = start('a');
+    await begin(first.context);
+    first.pass();
+    await end(first.context);
+    await expect(begin(start('b').context)).rejects.toThrow('start a broker in each');
+  });
 
   test('a test whose last hook was left out does not block the next', async () => {
     const { calls, isolate } = site();
