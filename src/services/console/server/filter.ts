@@ -67,11 +67,7 @@ export function filterOf(
     matches: (record) => !decoder.mayTransform(record, isDecoding) || decodeAndMatch(record),
     problems: () => [
       ...(undecoded === '' ? [] : [`Some values were searched as bytes: ${undecoded}`]),
-      ...(matcher.uncomparedTime === null
-        ? []
-        : [
-            `Values such as ${matcher.uncomparedTime.value} cannot be compared with ${matcher.uncomparedTime.time}; write the term in their form`,
-          ]),
+      ...(matcher.refusal === null ? [] : [matcher.refusal]),
       ...(matcher.shortenedTexts === 0
         ? []
         : [

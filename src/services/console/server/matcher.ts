@@ -2,22 +2,14 @@
 import { mayEmbedJson, unwrapJson } from '../../../text/embedded-json';
 import { MATCH_STEPS_MAX } from '../../../text/regex/re2';
 import { parseTime } from '../../../text/time';
-import {
-  compare,
-  comparedTime,
-  comparesNumbers,
-  formsOf,
-  holds,
-  literalPattern,
-  NUMBER,
-} from './comparisons';
+import { compare, comparesNumbers, formsOf, holds, literalPattern, NUMBER } from './comparisons';
 import { invalid } from './errors';
 import { contentOf, jsonAt } from './json-path';
 import { prefilterOf } from './prefilter';
 import { keyColumnOf, type Term } from './query';
 import type { ScanOptions } from './scan';
 import type { StoredRecord } from './stored-record';
-import { compareTimes, timeValueOf } from './time-values';
+import { type Outcome, outcomeForText, timeTestOf } from './time-terms';
 
 type Sides = Pick<StoredRecord, 'key' | 'value'>;
 
@@ -47,22 +39,28 @@ const LITERAL_STEPS_PER_BYTE_AND_CHARACTER = 1 / 256;
 
 const UNWRAPPED_SIZE_BYTES_MAX = 2 * 1024 * 1024;
 
-const SHOWN_LENGTH_MAX = 40;
-
 export class Matcher {
   /** Texts that were not tested in full, because their record had used up its steps. */
   shortenedTexts = 0;
-  /** The first value that may stand for a time, but that could not be ordered with the one of its term. */
-  uncomparedTime: { readonly value: string; readonly time: string } | null = null;
+  /** The first reason why a term could not be applied to a record. Such a record matches neither it nor its negation. */
+  refusal: string | null = null;
   readonly prefilter: ScanOptions['prefilter'];
   readonly #tests: readonly ((candidate: Candidate) => boolean)[];
   #stepsLeft = 0;
+  /** Of the current term in the current record: whether any value was compared, or else why one was not. */
+  #comparison: Outcome = false;
 
   /** @param hasSchemas  Records may name a schema, and then do not hold their text as it is. @throws ConsoleError */
   constructor(terms: readonly Term[], nowMs: number, hasSchemas: boolean) {
     this.#tests = terms.map((term) => {
       const test = this.#testOf(term, nowMs);
-      return term.isNegated ? (candidate) => !test(candidate) : test;
+      return (candidate) => {
+        this.#comparison = false;
+        if (test(candidate)) return !term.isNegated;
+        if (typeof this.#comparison !== 'string') return term.isNegated;
+        this.refusal ??= this.#comparison;
+        return false;
+      };
     });
     this.prefilter = prefilterOf(terms, hasSchemas);
   }
@@ -99,21 +97,11 @@ export class Matcher {
     return null;
   }
 
-  /** null unless the term compares times. */
-  #timeTest(term: Term): ((value: string) => boolean) | null {
-    const [{ operator, text }, time] = [term, comparedTime(term)];
-    if (time === null) return null;
-    return (value) => {
-      const own = timeValueOf(value);
-      const order = own === null ? Number.NaN : compareTimes(own, time);
-      if (
-        Number.isNaN(order) &&
-        operator !== ':' &&
-        (own !== null || NUMBER.test(value) || /^\d+[-/.]\d/.test(value))
-      )
-        this.uncomparedTime ??= { value: value.slice(0, SHOWN_LENGTH_MAX), time: text };
-      return holds(operator, order);
-    };
+  /** A field with a logical type is tested both as a time and as its stored number, and one of them is enough. */
+  #isMatch(outcome: Outcome): boolean {
+    if (typeof outcome === 'string') this.#comparison ||= outcome;
+    else this.#comparison = true;
+    return outcome === true;
   }
 
   #testOf(term: Term, nowMs: number): (candidate: Candidate) => boolean {
@@ -137,11 +125,16 @@ export class Matcher {
     }
     if (path.length === 0) return (candidate) => test(candidate[field]);
     const isEquality = operator === ':' && term.pattern === null;
-    const [isNumeric, timeTest] = [comparesNumbers(term), this.#timeTest(term)];
+    const [isNumeric, timeTest] = [comparesNumbers(term), timeTestOf(term)];
     const testJson = (json: string): boolean => {
       const content = contentOf(json);
       if (operator === '~' || term.pattern !== null) return test(Buffer.from(content));
-      if (timeTest !== null) return timeTest(content);
+      if (timeTest !== null) return this.#isMatch(timeTest(content));
+      if (isNumeric) {
+        const isNumber = NUMBER.test(content);
+        this.#isMatch(isNumber || outcomeForText(term, content));
+        if (!isNumber) return false;
+      }
       // Avro's decimals are decoded as strings, with the zeros of their scale.
       const isDecimal = isNumeric && DECIMAL.test(content);
       if (isEquality && !isDecimal && (term.isQuoted || json.startsWith('"'))) return content === text;
@@ -163,9 +156,9 @@ export class Matcher {
   }
 
   #bytesTest(term: Term): (bytes: Buffer | null) => boolean {
-    const [{ isQuoted, operator, pattern, text }, timeTest] = [term, this.#timeTest(term)];
+    const [{ isQuoted, operator, pattern, text }, timeTest] = [term, timeTestOf(term)];
     if (timeTest !== null)
-      return (bytes) => this.#allowsWhole(bytes) && timeTest(contentOf(bytes.toString()));
+      return (bytes) => this.#allowsWhole(bytes) && this.#isMatch(timeTest(contentOf(bytes.toString())));
     if (pattern !== null) {
       return (bytes) => {
         if (bytes === null) return false;
@@ -183,8 +176,12 @@ export class Matcher {
       };
     }
     if (operator !== ':')
-      return (bytes) =>
-        this.#allowsWhole(bytes) && holds(operator, compare(contentOf(bytes.toString()), text));
+      return (bytes) => {
+        if (!this.#allowsWhole(bytes)) return false;
+        const content = contentOf(bytes.toString());
+        const order = compare(content, text);
+        return this.#isMatch(Number.isNaN(order) ? outcomeForText(term, content) : holds(operator, order));
+      };
     if (text === 'null' && !isQuoted) return (bytes) => bytes === null;
     const forms = formsOf(text, isQuoted);
     return (bytes) => bytes !== null && forms.some((form) => form.equals(bytes));

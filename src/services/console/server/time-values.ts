@@ -51,7 +51,7 @@ export function isoTimeOf(text: string): TimeValue | null {
 }
 
 /** Also reads PostgreSQL's infinities, and dates with the name of a month and a zone, as in RFC 2822. */
-export function timeValueOf(text: string): TimeValue | null {
+function timeValueOf(text: string): TimeValue | null {
   if (text.length > TEXT_LENGTH_MAX) return null;
   if (/^-?infinity$/.test(text))
     return { kind: 'instant', seconds: text[0] === '-' ? -Infinity : Infinity, fraction: 0 };
@@ -60,6 +60,24 @@ export function timeValueOf(text: string): TimeValue | null {
   if (typeof ms !== 'number') return iso;
   const seconds = Math.floor(ms / 1_000);
   return { kind: 'instant', seconds, fraction: (ms - 1_000 * seconds) / 1_000 };
+}
+
+/** Debezium's envelopes state the unit in the name, also where `ExtractNewRecordState` has moved the field. */
+const EPOCH_FIELD = /^(?:__(?:source_)?)?ts_([mun])s$/;
+const UNITS_PER_SECOND = { m: 1_000n, u: 1_000_000n, n: 1_000_000_000n } as const;
+
+/** Returns the function that reads the values of a field or header with this name. */
+export function timeReaderFor(name = ''): (text: string) => TimeValue | null {
+  const unit = EPOCH_FIELD.exec(name)?.[1] as keyof typeof UNITS_PER_SECOND | undefined;
+  if (unit === undefined) return timeValueOf;
+  const perSecond = UNITS_PER_SECOND[unit];
+  return (text) => {
+    if (!/^-?\d{1,19}$/.test(text)) return timeValueOf(text);
+    const count = BigInt(text);
+    const part = ((count % perSecond) + perSecond) % perSecond;
+    const seconds = Number((count - part) / perSecond);
+    return { kind: 'instant', seconds, fraction: Number(part) / Number(perSecond) };
+  };
 }
 
 /** Negative if `left` is earlier. NaN if only one of them is a time of day. */

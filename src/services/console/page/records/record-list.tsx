@@ -86,7 +86,7 @@ function End({ feed, empty }: { feed: Feed; empty: ComponentChildren }) {
     if (!hasMore && problems.length > 0) {
       return (
         <Empty icon="warning" title="The result is unknown">
-          <p>Nothing was found in what could be read. The notice above says what could not.</p>
+          <p>Nothing was found in what could be read and compared. The notice above says what could not.</p>
         </Empty>
       );
     }

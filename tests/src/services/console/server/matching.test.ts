@@ -275,13 +275,44 @@ test('instants are ordered alike in every zone and spelling', () => {
 });
 
 test.each([
-  ['1777629600000', true],
-  ['"01/05/2026"', true],
-  ['null', false],
-])('a time that is compared with %s is reported: %s', (json, isReported) => {
-  const matcher = new Matcher(parseQuery('value.at>2026-05-01'), 0, false);
-  expect([matcher.matches(recordOf(`-|{"at":${json}}`)), matcher.uncomparedTime !== null]).toEqual([
-    false,
-    isReported,
-  ]);
+  ['value.at>2026-05-01', '1777629600000', /no schema states the unit .* 1777593600 in epoch seconds/],
+  ['value.at:2026-05-01T10:00Z', '1777629600000', /1777629600000 in milliseconds/],
+  ['value.at>2026-05-01', '"01/05/2026"', /write the term in their form/],
+  ['value.at>1777629600000', '"2026-05-01T11:00:00Z"', /a number of unknown unit/],
+  ['value.at:1777629600000', '"2026-05-01T10:00:00Z"', /a number of unknown unit/],
+  ['value.at>2025', '"2026-05-01"', /a number of unknown unit/],
+])('%s and its negation are refused for %s', (query, json, reason) => {
+  for (const sign of ['', '-']) {
+    const matcher = new Matcher(parseQuery(sign + query), 0, false);
+    expect(matcher.matches(recordOf(`-|{"at":${json}}`))).toBe(false);
+    expect(matcher.refusal).toMatch(reason);
+  }
+});
+
+test.each([
+  ['value.at>2026-05-01', 'null'],
+  ['value.at:12:30', '7'],
+  ['value.at>5', '"none"'],
+  ['value.at:5', '"2026-05"'],
+])('%s simply does not match %s', (query, json) => {
+  const matcher = new Matcher(parseQuery(`-${query}`), 0, false);
+  expect([matcher.matches(recordOf(`-|{"at":${json}}`)), matcher.refusal]).toEqual([true, null]);
+});
+
+test("Debezium's epoch fields are compared as instants, to their last digit", () => {
+  const random = new SeededRandom(1);
+  for (let round = 0; round < 500; round++) {
+    const [unit, digits] = random.pick([
+      ['ms', 0],
+      ['us', 3],
+      ['ns', 6],
+    ] as const);
+    const name = `${random.pick(['', '__', '__source_'])}ts_${unit}`;
+    const boundMs = random.pick([Date.UTC(2026, 4, 1), -86_400_000]) + random.below(5_000);
+    const [step, operator] = [random.pick([0, 1, -1]), random.pick([':', '<', '<=', '>', '>='] as const)];
+    const value = `{"source":{"${name}":${BigInt(boundMs) * 10n ** BigInt(digits) + BigInt(step)}}}`;
+    const query = `value.source.${name}${operator}${new Date(boundMs).toISOString()}`;
+    const isMatch = new Matcher(parseQuery(query), 0, false).matches(recordOf(`-|${value}`));
+    expect([query, value, isMatch]).toEqual([query, value, holds(operator, step)]);
+  }
 });
