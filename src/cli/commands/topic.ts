@@ -24,6 +24,7 @@ import type { Cluster, Topic } from '../../client/cluster';
 import { check, ResponseError } from '../../client/errors';
 import { topicKeyByName } from '../../config/topic-keys';
 import { counted } from '../../text/counted';
+import { durationText } from '../../text/duration';
 import { dryRunOption, printDeletion, tellDryRun, unknownCount } from './dry-run';
 import { ArgumentError, tell } from './output';
 import { parseTarget } from './points';
@@ -263,6 +264,18 @@ async function describe(session: Session, topics: readonly string[], allConfigs:
   });
 }
 
+/** A smaller value may be meant in days, hours or seconds. */
+const USUAL_RETENTION_MS_MIN = 3_600_000;
+
+/** Scripts run these commands, so they cannot ask as the console does. */
+function tellShortRetention(settings: readonly (readonly [key: string, value: string])[]): void {
+  const value = settings.findLast(([key]) => key === 'retention.ms')?.[1] ?? '';
+  const ms = Number(value);
+  if (!(Number.isInteger(ms) && ms > 0 && ms < USUAL_RETENTION_MS_MIN)) return;
+  const age = ms < 2_000 ? counted(ms, 'millisecond') : durationText(ms);
+  tell(`Warning: retention.ms=${value} deletes records after ${age}. One day is 86400000\n`);
+}
+
 async function create(
   session: Session,
   argv: Named & {
@@ -273,6 +286,7 @@ async function create(
   },
 ): Promise<void> {
   const configs = parsePairs('--config', argv.config);
+  tellShortRetention(configs);
   const results = await createTopics(
     session.cluster,
     argv.name.map((name) => ({
@@ -313,6 +327,7 @@ async function alter(
     );
   if (replicas !== undefined && !(Number.isInteger(replicas) && replicas >= 1))
     throw new ArgumentError(`--replication-factor ${replicas}: expected a whole number from 1`);
+  tellShortRetention(parsePairs('--set', argv.set));
   if (argv.dryRun) {
     if (replicas !== undefined)
       throw new ArgumentError(
