@@ -1,33 +1,18 @@
 /** An action does all that its name says and no more, and so does the command that the console shows for it. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { runOk } from '../process';
-import { overrides, startBroker, type Tab, temporaryFolder } from './browser';
+import { overrides, startBroker, temporaryFolder } from './browser';
 import type { Case } from './case';
 import { Link } from './link';
+import { paste, shownCommand } from './paste';
 import { logIn } from './safety-cases';
 import { chooseFile, clientOf, upload } from './write-cases';
 
 const DAY_MS = 86_400_000;
 const ALERT = 'dialog [role=alert]';
 const KEYS = Array.from({ length: 12 }, (_, at) => `key-${at}`);
-
-/** Runs a command as a user would, in a shell that knows no address. */
-export const paste = (command: string, folder = '.'): Promise<string> =>
-  runOk('bash', [
-    '-c',
-    `set -e -o pipefail; pyralog() { '${process.execPath}' '${resolve('dist/pyralog.js')}' "$@"; }; cd '${folder}'; ${command}`,
-  ]);
-
-/** Takes the command from the message of the last change. */
-export async function shownCommand(tab: Tab, message: string): Promise<string> {
-  await tab.sees('.toast', message);
-  const command = await tab.page.locator('.toast code').innerText();
-  await tab.click('Dismiss');
-  return command;
-}
 
 const writeCases: readonly Case[] = [
   {
@@ -176,6 +161,46 @@ const writeCases: readonly Case[] = [
       assert.equal((await paste(`pyralog consume t -e -b ${broker.address}`)).trim(), 'once');
     },
   },
+  {
+    name: 'action: where deleted records hide the outcome of an upload, the user chooses what to send',
+    async run({ open }) {
+      const broker = await startBroker([{ topic: 't', partitions: 2 }]);
+      const [tab, api] = [await open(broker.url), clientOf(broker)];
+      for (const [choice, message, expected] of [
+        ['with the unknown records, which can duplicate them', 'Wrote 2 records to t in all', '0 1'],
+        [
+          'without the unknown records, which can lose them',
+          'Wrote 1 record to t in all, and left out 1',
+          '1',
+        ],
+      ] as const) {
+        await api.call('topic/empty', { topic: 't' });
+        await tab.page.route('**/api/produce', (route) => route.abort(), { times: 1 });
+        await upload(
+          tab,
+          't',
+          [0, 1].map((partition) => ({ partition, value: `${partition}` })),
+        );
+        await tab.sees(ALERT, 'may have been written');
+        await api.call('produce', { topic: 't', partition: 0, key: null, value: null, headers: [] });
+        await api.call('topic/empty', { topic: 't' });
+        await tab.click('Send');
+        await tab.sees(ALERT, 'records have been deleted', 'the outcome of 1 record is unknown');
+        await tab.inspect('upload-undecidable');
+        await tab.choose('Send next', `The rest ${choice}`);
+        await tab.click('Send');
+        await shownCommand(tab, message);
+        const { records } = await api.call('records', { topic: 't' });
+        assert.equal(
+          records
+            .map(({ value }) => value!.text)
+            .sort()
+            .join(' '),
+          expected,
+        );
+      }
+    },
+  },
 ];
 
 const adminCases: readonly Case[] = [
@@ -241,37 +266,19 @@ const adminCases: readonly Case[] = [
       await tab.sees(ALERT, /^(?!.*for good).*abc/);
       await tab.enter('Value', '7');
       await tab.sees(ALERT, 'Data beyond 7 ms will be deleted');
-    },
-  },
-  {
-    name: 'action: the commands for schemas and records reach this broker when they are pasted',
-    programs: ['curl'],
-    async run({ open }) {
-      const broker = await startBroker([{ topic: 't' }], ['--registry-port', '0']);
-      const [tab, api, folder] = [await open(broker.url), clientOf(broker), temporaryFolder()];
-      await tab.visit('topics/t');
-      await paste(await tab.page.locator('main .command code').innerText());
-      await tab.sees(tab.rows(), 'hello');
+      await tab.click('Back');
+      await tab.discard();
 
-      const part = '{"type":"enum","name":"Part","symbols":["A"]}';
-      await api.call('subject/register', { subject: 'part', type: 'AVRO', schema: part });
-      const schema = '{"type":"array","items":"Part"}';
-      writeFileSync(join(folder, 'FILE.avsc'), schema);
-      writeFileSync(join(folder, 'FILE.json'), '{"type":"string"}');
-      const references = [{ name: 'Part', subject: 'part', version: 1 }];
-      const changes = [
-        (subject: string) => api.call('subject/register', { subject, type: 'AVRO', schema, references }),
-        (subject: string) => api.call('subject/configure', { subject, compatibility: 'NONE' }),
-        (subject: string) =>
-          api.call('subject/register', { subject, type: 'JSON', schema: '{"type":"string"}' }),
-        (subject: string) => api.call('subject/configure', { subject, compatibility: null }),
-        (subject: string) => api.call('subject/delete', { subject, version: 1 }),
-      ];
-      for (const change of changes) {
-        await paste((await change('clicked')).command.replace('clicked', 'pasted'), folder);
-        const clicked = await api.call('subject', { subject: 'clicked' });
-        assert.deepEqual(await api.call('subject', { subject: 'pasted' }), { ...clicked, subject: 'pasted' });
-      }
+      await tab.visit('topics');
+      await tab.click('Create topic');
+      await tab.fill('Settings', 'retention.ms=abc');
+      await tab.enter('Name', 'brief');
+      await tab.sees(ALERT, /^(?!.*for good).*abc/);
+      await tab.page.locator('[name=configs]').fill('cleanup.policy=compact,delete\nretention.ms=7');
+      await tab.click('Create');
+      await tab.sees(ALERT, /^Data beyond 7 ms will be deleted for good\./);
+      await tab.click('Continue');
+      await tab.sees('.toast', 'Created brief');
     },
   },
 ];

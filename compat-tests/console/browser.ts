@@ -151,10 +151,14 @@ export class Tab {
     await this.page.getByLabel(label, { exact: true }).last().selectOption({ label: option });
   }
 
-  /** Audits the screen, and saves a picture of it if SCREENSHOTS names a folder. */
-  async inspect(name: string): Promise<void> {
+  /** Saves a picture of the screen if SCREENSHOTS names a folder. */
+  async picture(name: string): Promise<void> {
     if (process.env.SCREENSHOTS)
       await this.page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`) });
+  }
+
+  async inspect(name: string): Promise<void> {
+    await this.picture(name);
     await this.audit();
   }
 

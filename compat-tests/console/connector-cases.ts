@@ -9,10 +9,10 @@ import { Postgres } from '../connect/postgres';
 import { type Config, Worker } from '../connect/worker';
 import { fetchJars } from '../jvm';
 import { run, runOk } from '../process';
-import { paste, shownCommand } from './action-cases';
 import { overrides, startBroker, type Tab, temporaryFolder } from './browser';
 import type { Case, Context } from './case';
-import { fitsPhone } from './view-cases';
+import { Checklist, paste, shownCommand } from './paste';
+import { fitsPhone } from './phone';
 
 const TOPIC = 'shop.public.people';
 const EDITOR = 'Settings as JSON';
@@ -41,16 +41,17 @@ async function create(tab: Tab, settings: object): Promise<void> {
   await tab.click('Create');
 }
 
-async function edit(tab: Tab, name: string, changes: Config): Promise<void> {
+/** Returns the command that the console shows, and the editor's text. */
+async function edit(tab: Tab, name: string, changes: Config): Promise<{ command: string; text: string }> {
   await tab.visit(`connectors/${name}`);
   await tab.sees('.header', name);
   await tab.click('Edit');
   const shown = JSON.parse(await tab.page.getByLabel(EDITOR).inputValue());
-  await tab.fill(EDITOR, JSON.stringify({ ...shown, ...changes }, null, 2));
+  const text = JSON.stringify({ ...shown, ...changes }, null, 2);
+  await tab.fill(EDITOR, text);
   await tab.inspect(`connector-edit-${name}`);
   await tab.click('Save');
-  await tab.sees('.toast', `Saved the settings of ${name}`);
-  await tab.click('Dismiss');
+  return { command: await shownCommand(tab, `Saved the settings of ${name}`), text };
 }
 
 async function checkEditor(pipeline: Pipeline): Promise<void> {
@@ -161,7 +162,10 @@ async function checkRepair(pipeline: Pipeline): Promise<void> {
 }
 
 /** Each action is taken by its button, and then by the command that the console shows for it. */
-async function checkControls({ address, database, folder, tab }: Pipeline): Promise<void> {
+async function checkControls(pipeline: Pipeline): Promise<void> {
+  const { address, database, folder, tab } = pipeline;
+  const checklist = new Checklist('connectors');
+  const repeat = (command: string) => paste(checklist.tick(command), folder);
   const events = async (): Promise<string[]> =>
     (await paste(`pyralog consume ${TOPIC} -e -b ${address}`).catch(() => '')).match(/(?<="op":")\w/g) ?? [];
   const has = (expected: string) =>
@@ -188,10 +192,10 @@ async function checkControls({ address, database, folder, tab }: Pipeline): Prom
     [pause, 'PAUSED'],
     [resume, 'RUNNING'],
   ] as const) {
-    await paste(command);
+    await repeat(command);
     await tab.sees('.header', state);
   }
-  await paste(await press('Restart', 'will restart', 'RUNNING'));
+  await repeat(await press('Restart', 'will restart', 'RUNNING'));
   await database.run(`INSERT INTO people VALUES (3, 'Edsger')`);
   // A restart may repeat the changes since the last stored position.
   await waitUntil(
@@ -207,8 +211,17 @@ async function checkControls({ address, database, folder, tab }: Pipeline): Prom
   await tab.fill('Type its name to confirm', 'shop');
   const snapshot = await press('Snapshot again', 'new snapshot', 'RUNNING');
   await has(`${before}rrr`);
-  await paste(snapshot);
+  await repeat(snapshot);
   await has(`${before}rrrrrr`);
+
+  // The editor's text hides the password, which the command must keep as the button does.
+  const { command, text } = await edit(tab, 'shop', { 'poll.interval.ms': '111' });
+  const edited = await stored(pipeline, 'shop');
+  await tab.page.reload();
+  await edit(tab, 'shop', { 'poll.interval.ms': '222', 'max.batch.size': '100' });
+  writeFileSync(join(folder, 'connector.json'), text);
+  await repeat(command);
+  assert.deepEqual(await stored(pipeline, 'shop'), edited);
 
   await fitsPhone(tab, '.header button', 40);
   await tab.inspect('phone-connector');
@@ -217,10 +230,11 @@ async function checkControls({ address, database, folder, tab }: Pipeline): Prom
   await tab.click('Delete');
   const deletion = await shownCommand(tab, 'Deleted connector shop');
   writeFileSync(join(folder, 'connector.json'), JSON.stringify(settings));
-  await paste(creation, folder);
+  await repeat(creation);
   await tab.sees(tab.rows('Connectors'), 'shop');
-  await paste(deletion);
+  await repeat(deletion);
   await tab.counts(tab.rows('Connectors'), 0);
+  checklist.assertComplete();
 }
 
 async function startPipeline({ defer, open }: Context, sql: string): Promise<Pipeline & { worker: Worker }> {

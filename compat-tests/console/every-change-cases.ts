@@ -19,7 +19,7 @@ const TIMEOUT_MS_MAX = 125_000;
 type Step = string | readonly [label: string, text: string] | ((tab: Tab) => Promise<unknown>);
 
 /** The broker makes each change whatever happens to its response, so the next one can rely on it. */
-type Change = readonly [path: string, steps: readonly Step[], button: string, message: string];
+export type Change = readonly [path: string, steps: readonly Step[], button: string, message: string];
 
 const named = (name: string): Step => ['Type its name to confirm', name];
 const schema =
@@ -31,17 +31,17 @@ const first =
   (tab) =>
     tab.page.getByRole('button', { name }).first().click();
 
-const SEED = [
+export const SEED = [
   { topic: 'read', value: 'a' },
   { group: 'g', topic: 'read', partition: 0, offset: 1 },
 ];
-const ACCESS = overrides(
+export const ACCESS = overrides(
   'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users=User:ANONYMOUS',
 );
 const [TOPIC_SETTING, SETTING] = ['topics/t/settings?q=segment.ms', 'settings?q=message.max.bytes'];
 
-const CHANGES: readonly Change[] = [
+export const CHANGES: readonly Change[] = [
   ['topics', ['Create topic', ['Name', 't']], 'Create', 'Created t'],
   ['topics/t', ['Produce', ['Value', 'a']], 'Send', 'Wrote offset 0 '],
   ['topics/t?record=t:0:0', ['Edit and resend'], 'Send', 'Wrote offset 1 '],
@@ -130,6 +130,16 @@ function connectorChanges(name: string, file: string): Change[] {
   ];
 }
 
+export async function prepare(tab: Tab, path: string, steps: readonly Step[]): Promise<void> {
+  await tab.visit(path);
+  for (const step of steps)
+    await (typeof step === 'string'
+      ? tab.click(step)
+      : typeof step === 'function'
+        ? step(tab)
+        : tab.fill(...step));
+}
+
 async function tryAll(
   { defer, open }: Context,
   broker: ConsoleBroker,
@@ -143,13 +153,7 @@ async function tryAll(
   const loggedCount = (): number => broker.process.log().split('used the console').length;
   await clock.install();
   for (const [path, steps, button, message] of changes) {
-    await tab.visit(path);
-    for (const step of steps)
-      await (typeof step === 'string'
-        ? tab.click(step)
-        : typeof step === 'function'
-          ? step(tab)
-          : tab.fill(...step));
+    await prepare(tab, path, steps);
     const hasDialog = (await tab.page.locator('dialog').count()) > 0;
     const [where, before] = [hasDialog ? 'dialog' : '.toast', loggedCount()];
     link.inject(connection === 'broken' ? 'break' : 'hold', ANY_CHANGE);

@@ -7,9 +7,9 @@ import { ConsoleClient } from '../../tests/support/console-client';
 import { Fleet } from '../../tests/support/fleet';
 import { freePorts } from '../../tests/support/ports';
 import { waitUntil } from '../../tests/support/wait';
-import { paste } from './action-cases';
 import { startBroker, type Tab, temporaryFolder } from './browser';
 import type { Case, Context } from './case';
+import { paste } from './paste';
 import { upload } from './write-cases';
 
 const [MIB, VOLUME_MIB] = [1024 * 1024, 512];

@@ -16,6 +16,7 @@ import { brokerCases } from './broker-cases';
 import { type ConsoleBroker, launchBrowser, Tab } from './browser';
 import { cdcCases } from './cdc-cases';
 import { clusterCases } from './cluster-cases';
+import { commandCases } from './command-cases';
 import { connectionCases } from './connection-cases';
 import { connectorCases } from './connector-cases';
 import { decodingCases } from './decoding-cases';
@@ -30,6 +31,7 @@ import { viewCases } from './view-cases';
 import { writeCases } from './write-cases';
 
 const EXPECTED_PROBLEMS = {
+  'expired-on-arrival': 'an upload lets retention delete its old record',
   'member-timed-out': 'a consumer hangs',
   'message-too-large': 'the shop has a record rejected',
   'sasl-authentication-failed': 'a client logs in after its user was deleted',
@@ -40,6 +42,7 @@ const EXPECTED_PROBLEMS = {
 async function main(): Promise<void> {
   const { only = '', quick } = readOptions({ only: 'text', quick: 'flag' });
   const cases = [
+    ...commandCases,
     ...recordCases,
     ...screenCases,
     ...brokerCases,

@@ -11,9 +11,12 @@ import {
 } from '../../protocol';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
 import { joiningStreams } from '../../tests/support/streams-members';
-import { startBroker } from './browser';
+import { type ConsoleBroker, startBroker } from './browser';
 import type { Case } from './case';
+import { ACCESS } from './every-change-cases';
+import { cutControls, PHONE_WIDTH } from './phone';
 import { producerOptions } from './shop';
+import { clientOf } from './write-cases';
 
 const MARKUP = '<img src=x onerror=alert(1)>\u202e';
 const SHOWN = '<img src=x onerror=alert(1)>\\u202e';
@@ -76,7 +79,82 @@ function accessibility(
   };
 }
 
+/** Screens whose buttons need other data or settings than the shop has. */
+const ADMIN_SCREENS: typeof SCREENS = [
+  ['topics/t/rows', '1 row'],
+  ['topics/t/partitions', 'topic id', 'Add partitions'],
+  ['topics/t/settings', 'retention.ms', 'Delete topic'],
+  ['topics/t/settings?q=retention', 'retention.ms', 'Edit retention.ms'],
+  ['topics/t', '1 record', 'Produce'],
+  ['topics/t', '1 record', 'Download records'],
+  ['topics/t/history?record=t:0:0', 'Leader epoch'],
+  ['access', 'User:u', 'Add ACL'],
+  ['access/check', 'Principal'],
+  ['access/users', 'SCRAM', 'Add user'],
+  ['access/quotas', 'producer_byte_rate', 'Add quota'],
+  ['settings?q=message.max', 'message.max.bytes', 'Edit message.max.bytes'],
+  ['schemas', 'Register schema', 'Register schema'],
+  ['tests', 'Restore', 'Save snapshot'],
+];
+
+async function startAdminBroker(): Promise<ConsoleBroker> {
+  const broker = await startBroker(
+    [{ topic: 't', key: 'k', value: { n: 1 } }],
+    ['--test-controls', '--registry-port', '0', ...ACCESS],
+  );
+  const api = clientOf(broker);
+  await api.call('user/set', { user: 'u', password: 'p', isNew: true });
+  await api.call('quota/set', { entity: { user: 'u' }, key: 'producer_byte_rate', value: 1_000 });
+  await api.call('acl/add', {
+    resourceType: 'TOPIC',
+    name: 't',
+    patternType: 'LITERAL',
+    principal: 'User:u',
+    host: '*',
+    permission: 'ALLOW',
+    operations: ['READ'],
+  });
+  await api.call('test', { command: 'snapshot', args: { name: 'saved' } });
+  await api.call('test', { command: 'fault', args: { group: 'none', error: 'NOT_COORDINATOR' } });
+  return broker;
+}
+
 export const screenCases: readonly Case[] = [
+  {
+    name: 'phone: every screen and its dialog has all controls within 360 pixels',
+    isSlow: true,
+    async run({ open, shop }) {
+      const [shopTab, adminTab] = [(await shop()).tab, await open((await startAdminBroker()).url)];
+      const failures: string[] = [];
+      for (const [tab, screens] of [
+        [shopTab, SCREENS],
+        [adminTab, ADMIN_SCREENS],
+      ] as const) {
+        await tab.page.setViewportSize({ width: PHONE_WIDTH, height: 700 });
+        const check = async (name: string): Promise<void> => {
+          failures.push(...(await cutControls(tab)).map((control) => `${name}: ${control}`));
+          await tab.picture(`phone-${name.replace(/\W+/g, '-')}`);
+        };
+        for (const [path, text, button] of screens) {
+          await tab.visit(path);
+          await tab.sees('main', text);
+          await check(path);
+          if (button === undefined) continue;
+          await tab.click(button);
+          await tab.counts(tab.page.locator('dialog'), 1);
+          await check(`${path} ${button}`);
+          await tab.page.keyboard.press('Escape');
+          await tab.counts(tab.page.locator('dialog'), 0);
+        }
+      }
+      const visited = [...SCREENS, ...ADMIN_SCREENS].map(([path]) => `#/${/^\w+/.exec(path)![0]}`);
+      for (const link of await adminTab.page.locator('.sidebar nav a').all()) {
+        const href = (await link.getAttribute('href'))!;
+        if (!visited.includes(href)) failures.push(`${href}: this case does not visit it`);
+      }
+      assert.equal(failures.length, 0, failures.join('\n'));
+    },
+  },
   {
     name: 'problems: every page counts them, and their commands are code',
     async run({ defer, open }) {

@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { startBroker, type Tab } from './browser';
 import type { Case } from './case';
+import { paste } from './paste';
+import { fitsPhone } from './phone';
 import { clientOf, editRecord } from './write-cases';
 
 const AS_OF = /as of \d{4}-\d\d-\d\d \d\d:\d\d:\d\d/;
@@ -16,16 +18,6 @@ async function downloadedOffsets(tab: Tab): Promise<number[]> {
     .trimEnd()
     .split('\n');
   return lines.map((line) => JSON.parse(line).offset);
-}
-
-/** Fails unless each element is inside the window and wide enough to use. */
-export async function fitsPhone(tab: Tab, selector: string, widthMin: number): Promise<void> {
-  await tab.page.setViewportSize({ width: 375, height: 700 });
-  await tab.page.locator(selector).first().waitFor();
-  for (const element of await tab.page.locator(selector).all()) {
-    const { width, x } = (await element.boundingBox())!;
-    assert.ok(width >= widthMin && x + width <= 375, `${element} is ${width} wide, from ${x}`);
-  }
 }
 
 export const viewCases: readonly Case[] = [
@@ -48,6 +40,48 @@ export const viewCases: readonly Case[] = [
         assert.deepEqual(await downloadedOffsets(tab), [1, 2, 3]);
         await tab.enter('Search this topic', `value.at:${time}`);
         await tab.sees('.status', '1 found');
+      }
+    },
+  },
+  {
+    name: 'view: an epoch number is an instant if its schema or envelope says so, and is refused otherwise',
+    async run({ open }) {
+      const hoursMs = [9, 10, 11].map((hour) => Date.UTC(2026, 4, 1, hour));
+      const name = 'io.debezium.time.MicroTimestamp';
+      const schema = { type: 'struct', fields: [{ field: 'at', type: 'int64', name }] };
+      const broker = await startBroker(
+        [
+          { topic: 'avro' },
+          ...hoursMs.flatMap((ms) => [
+            { topic: 'json', value: { schema, payload: { at: 1_000 * ms } } },
+            { topic: 'bare', value: { op: 'c', after: { at: ms }, source: { ts_ms: ms } } },
+          ]),
+        ],
+        ['--registry-port', '0'],
+      );
+      const [tab, api] = [await open(broker.url, 'Asia/Tokyo'), clientOf(broker)];
+      const fields = [{ name: 'at', type: { type: 'long', 'connect.name': name } }];
+      const avro = JSON.stringify({ type: 'record', name: 'R', fields });
+      await api.call('subject/register', { subject: 'avro-value', type: 'AVRO', schema: avro });
+      for (const ms of hoursMs) {
+        const value = {
+          text: `{"at":"${new Date(ms).toISOString().slice(0, 19)}"}`,
+          schema: { subject: 'avro-value' },
+        };
+        await api.call('produce', { topic: 'avro', key: null, value, headers: [] });
+      }
+      const time = '2026-05-01T12:00+02:00';
+      for (const [topic, query, ...expected] of [
+        ['avro', `value.at>=${time}`, '2 found', 'Search complete'],
+        ['json', `value.at>${time}`, '1 found', 'Search complete'],
+        ['json', `value.payload.at>=${time}`, '2 found', 'Search complete'],
+        ['bare', `value.source.ts_ms:${time}`, '1 found', 'Search complete'],
+        ['bare', `value.after.at:${time}`, 'The result is unknown', `${hoursMs[1]} in milliseconds`],
+        ['bare', `value.after.at:${hoursMs[1]}`, '1 found', 'Search complete'],
+        ['json', `value.at>${hoursMs[1]}`, 'The result is unknown', 'a number of unknown unit'],
+      ]) {
+        await tab.visit(`topics/${topic}?q=${encodeURIComponent(query!)}`);
+        await tab.sees('main', ...expected);
       }
     },
   },
@@ -99,6 +133,15 @@ export const viewCases: readonly Case[] = [
       const tab = await open(broker.url);
       await tab.visit('overview');
       await tab.sees('.problems', 'Group g', 'Records wait for the group in topic t');
+      await tab.visit('groups');
+      await tab.sees(tab.rows('Groups'), '0 to 3');
+      await tab.visit('groups/g');
+      for (const where of ['.summary', tab.rows('Partitions')]) await tab.sees(where, '0 to 3');
+      await tab.inspect('group-without-commit');
+      assert.match(
+        await paste(`pyralog group describe g -b ${broker.address}`),
+        /lag 0 to 3\n.*\nt .* 0 to 3 /,
+      );
     },
   },
   {

@@ -71,6 +71,7 @@ export class Cluster {
   #view: ClusterView | null = null;
   /** Kept when the cached view is dropped: one of these brokers may outlive the bootstrap servers. */
   #brokers: ClusterView['brokers'] = [];
+  #clusterId: string | null = null;
   /** Whether any broker has responded. */
   #isFound = false;
   /** The connection that got the last request for any broker. */
@@ -112,6 +113,11 @@ export class Cluster {
 
   get timeoutMs(): number {
     return this.#options.timeoutMs;
+  }
+
+  /** As of the last `describe`. */
+  get clusterId(): string | null {
+    return this.#clusterId;
   }
 
   get usesControllers(): boolean {
@@ -204,6 +210,7 @@ export class Cluster {
       })),
     };
     this.#brokers = this.#view.brokers;
+    this.#clusterId = response.clusterId;
     return this.#view;
   }
 

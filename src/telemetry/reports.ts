@@ -276,8 +276,8 @@ export interface GroupReport {
   state: string;
   members: number;
   topics: string[];
-  /** Those that its members subscribe to, but for which it has no offsets. */
-  uncommittedTopics?: string[];
+  /** The partitions that its members subscribe to, but for which it has no offsets. */
+  uncommitted?: [topic: string, partitions: number[]][];
   /** null: the group has no offsets, or the ends of its partitions are unknown. */
   lag: number | null;
   /** The partitions with lag, largest first. */

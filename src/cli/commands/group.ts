@@ -21,6 +21,7 @@ import {
 import { ResponseError } from '../../client/errors';
 import { describeGroupLag, type GroupLag } from '../../client/status/group-lag';
 import { counted } from '../../text/counted';
+import { lagRange } from '../../text/lag-range';
 import { dryRunOption, printDeletion, tellDryRun, unknownCount } from './dry-run';
 import { ArgumentError, tell } from './output';
 import { parseTarget } from './points';
@@ -105,7 +106,10 @@ async function describe(session: Session, names: readonly string[]): Promise<voi
   await session.show(described, async () => {
     for (const [at, { group, state, protocol, members, partitions }] of described.entries()) {
       if (at > 0) await session.line('');
-      const lag = groups[at]!.totalLag;
+      const lag = lagRange(
+        groups[at]!.totalLag,
+        partitions.reduce((sum, one) => sum + (one.uncommitted ?? 0), 0),
+      );
       const assignor = protocol === '' ? '' : `  assignor ${protocol}`;
       await session.line(`${group}  state ${state}  members ${members}${assignor}  lag ${lag}`);
       if (partitions.length === 0) continue;
@@ -116,7 +120,7 @@ async function describe(session: Session, names: readonly string[]): Promise<voi
           topicPartition.partition,
           topicPartition.committed,
           topicPartition.end,
-          topicPartition.lag,
+          topicPartition.uncommitted ? lagRange(null, topicPartition.uncommitted) : topicPartition.lag,
           topicPartition.member,
           topicPartition.clientId,
           topicPartition.host,
@@ -181,12 +185,13 @@ const toOutput = ({ assignor, group, members, partitions, state }: GroupLag) => 
   state,
   protocol: assignor,
   members: members.length,
-  partitions: partitions.map(({ endOffset, lag, members, note, offset, partition, topic }) => ({
+  partitions: partitions.map(({ endOffset, lag, members, note, offset, partition, topic, uncommitted }) => ({
     topic,
     partition,
     committed: offset,
     end: endOffset,
     lag,
+    ...(uncommitted > 0 && { uncommitted }),
     note,
     member: joinDistinct(members.map(({ memberId }) => memberId)),
     clientId: joinDistinct(members.map(({ clientId }) => clientId)),

@@ -2,7 +2,14 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Doubt, doubtText, parseDoubt, positionsOf } from '../../client/produce/doubts';
+import {
+  type Doubt,
+  doubtText,
+  parseDoubt,
+  positionsOf,
+  UndecidableError,
+  WrongTopicError,
+} from '../../client/produce/doubts';
 import type { UploadOutcome } from '../../client/produce/upload';
 import { shellWords } from '../../text/command-line';
 import { counted } from '../../text/counted';
@@ -86,11 +93,7 @@ export function outcomeText(progress: Progress): string {
   const earlier = progress.resumed.isEmpty ? '--only' : '--only and --settle';
   const instead = progress.only === undefined ? '' : ` instead of the earlier ${earlier}`;
   if (outcome.doubts.length > 0) {
-    const text = outcome.doubts.map(doubtText).join('/');
-    const path = save('settle', text);
-    const options = [ofRest ?? [], shellWords('--settle', path === null ? text : `@${path}`)]
-      .flat()
-      .join(' ');
+    const options = [ofRest ?? [], settleOption(outcome.doubts, save)].flat().join(' ');
     lines.push(`To send what the topic lacks, pass the same input again with ${options}${instead}`);
   } else {
     if (ofRest !== null)
@@ -99,6 +102,52 @@ export function outcomeText(progress: Progress): string {
       lines.push(`To send what is unknown, at the risk of duplicates, add ${ofUnknown}${instead}`);
   }
   return lines.map((line) => `${line}\n`).join('');
+}
+
+type Save = ReturnType<typeof listSaver>;
+
+function listOption(option: string, name: string, list: string, save: Save): string {
+  const path = save(name, list);
+  return shellWords(option, path === null ? list : `@${path}`);
+}
+
+const settleOption = (doubts: readonly Doubt[], save: Save): string =>
+  listOption('--settle', 'settle', doubts.map(doubtText).join('/'), save);
+
+/** Says what the user can do after `Upload.resume` has failed. @param only  From `selectionOf`. */
+export function unsettledError(
+  error: Error,
+  doubts: readonly Doubt[],
+  only: Ranges,
+  noun: Progress['noun'],
+): ArgumentError {
+  if (error instanceof WrongTopicError)
+    return new ArgumentError(`--settle: ${error.message}. Nothing was written`);
+  const isFinal = error instanceof UndecidableError;
+  const { others, positions } = isFinal ? error : { others: [], positions: positionsOf(doubts) };
+  const save = listSaver();
+  const optionsFor = (name: string, fresh: Ranges): string =>
+    [
+      fresh.isEmpty ? [] : listOption('--only', name, `${fresh}`, save),
+      others.length === 0 ? [] : settleOption(others, save),
+    ]
+      .flat()
+      .join(' ');
+  const fresh = only.without(positionsOf(doubts));
+  const [sending, skipping] = [optionsFor('with-unknown', fresh.union(positions)), optionsFor('rest', fresh)];
+  const [what, them] = [counted(positions.count, `unknown ${noun}`), positions.count === 1 ? 'it' : 'them'];
+  const instead = 'instead of the earlier --only and --settle';
+  const lines = [
+    error.message,
+    isFinal
+      ? `Nothing was written, because the broker cannot tell whether it has ever stored ${what}`
+      : `Nothing was written, because --settle could not look for ${what}. You can repeat this command`,
+    `To send ${them} anyway, at the risk of duplicates, pass the same input again with ${sending} ${instead}`,
+    skipping === ''
+      ? 'Nothing else is left to send'
+      : `To leave ${them} out, at the risk of loss, pass the same input again with ${skipping} ${instead}`,
+  ];
+  return new ArgumentError(lines.join('\n'));
 }
 
 /** The returned function gives the path of the saved list, or null if the list is to be printed. */

@@ -4,7 +4,7 @@ import type { Argv } from 'yargs';
 import { CompressionCode } from '../../../protocol/batch';
 import type { Cluster } from '../../client/cluster';
 import { findStored } from '../../client/consume/find-stored';
-import { type Doubt, positionsOf } from '../../client/produce/doubts';
+import { positionsOf } from '../../client/produce/doubts';
 import { PLACEMENTS } from '../../client/produce/placement';
 import { Producer } from '../../client/produce/producer';
 import { Upload } from '../../client/produce/upload';
@@ -23,7 +23,7 @@ import { ArgumentError, tell, write } from './output';
 import { checkedInput } from './produce-check';
 import { listsOfInput } from './produce-input';
 import { oldRecordKeeper } from './produce-old-records';
-import { doubtsOf, outcomeText, selectionOf } from './produce-outcome';
+import { doubtsOf, outcomeText, selectionOf, unsettledError } from './produce-outcome';
 import { type PlacementArguments, placerOf } from './produce-placement';
 import {
   hasRegistryOption,
@@ -47,6 +47,7 @@ interface ProduceArguments extends SessionArguments, RegistryArguments, SchemaAr
   readonly nullOnEmpty: boolean;
   readonly timestamp: string | undefined;
   readonly autoCreate: boolean;
+  readonly keepOld: boolean;
   readonly only: readonly string[] | undefined;
   readonly settle: readonly string[] | undefined;
 }
@@ -131,6 +132,12 @@ export function produceCommand(command: Argv): Argv {
       describe:
         'Send those unknown lines of a failed run that the topic lacks, as that run says; may be repeated',
     })
+    .option('keep-old', {
+      type: 'boolean',
+      default: true,
+      describe:
+        'Let an empty topic keep JSON records that the default retention would delete; --no-keep-old turns that off',
+    })
     .option('auto-create', {
       type: 'boolean',
       default: true,
@@ -189,7 +196,7 @@ async function produce(session: Session, argv: ProduceArguments, encoders: Encod
     acks: argv.acks === 'all' ? -1 : (Number(argv.acks) as -1 | 0 | 1),
     compression: CompressionCode[argv.compression],
     partition: argv.partition ?? null,
-    allowAutoTopicCreation: argv.autoCreate,
+    allowAutoTopicCreation: argv.autoCreate && doubts.length === 0,
   });
   await producer.start();
   const stream = await checkedInput(producer, options, encoders);
@@ -201,9 +208,11 @@ async function produce(session: Session, argv: ProduceArguments, encoders: Encod
     },
     onFailure: () => stream.destroy(),
   });
-  await upload.resume(doubts, (doubt) =>
-    findStored(session.cluster, argv.topic, doubt).catch(unsettled(doubts)),
-  );
+  await upload
+    .resume(doubts, (doubt) => findStored(session.cluster, argv.topic, doubt))
+    .catch((error: Error) => {
+      throw unsettledError(error, doubts, only!, input.noun);
+    });
   const keepOld = oldRecordKeeper(session.cluster, argv.topic, producer.partitionCount, upload);
   const place = placerOf(session.cluster, argv, producer.partitionCount);
   const interrupts = watchInterrupts(upload, session.cluster);
@@ -213,7 +222,7 @@ async function produce(session: Session, argv: ProduceArguments, encoders: Encod
       // Only JSON records bring their own partitions and timestamps.
       const placed = argv.json && argv.partition === undefined ? await place(records) : records;
       // A test may choose --timestamp in order to see its records expire.
-      if (argv.json && argv.timestamp === undefined) await keepOld(placed);
+      if (argv.json && argv.keepOld && argv.timestamp === undefined) await keepOld(placed);
       await upload.add(placed);
       lastPosition = records.at(-1)!.position;
     }
@@ -250,12 +259,6 @@ async function produce(session: Session, argv: ProduceArguments, encoders: Encod
   }
   interrupts.end();
 }
-
-const unsettled = (doubts: readonly Doubt[]) => (error: Error) => {
-  throw new ArgumentError(
-    `${error.message}\nNothing was written, because --settle could not complete the unknown lines. To send them anyway, at the risk of duplicates, replace it with --only ${positionsOf(doubts)}`,
-  );
-};
 
 /** How long the responses to the requests in flight may take after a signal. */
 const INTERRUPT_GRACE_MS = 2_000;

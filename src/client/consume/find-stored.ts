@@ -2,6 +2,7 @@
 import { ErrorCode } from '../../../protocol';
 import { baseOffsetOf, batchPositions, headerOf } from '../../../protocol/batch';
 import { logRanges } from '../admin/offsets';
+import { describeProducers } from '../admin/transactions';
 import { type Cluster, pause } from '../cluster';
 import { ResponseError } from '../errors';
 import { type Doubt, SEQUENCES, type Stored } from '../produce/doubts';
@@ -25,12 +26,13 @@ export async function findStored(
   const { partition, positions, producerId, sequence } = doubt;
   const { endOffset, startOffset } = (await logRanges(cluster, [{ topic, partition }]))[0]!;
   const about = `Topic ${topic}, partition ${partition}`;
-  const outOfRange = (detail: string): Error =>
-    new ResponseError(ErrorCode.OFFSET_OUT_OF_RANGE, about, detail);
-  if (endOffset < doubt.offset) throw outOfRange('its log is shorter than when the records were sent');
   const total = positions.count;
   const batches: Stored['batches'][number][] = [];
   let [count, offset] = [0, Math.max(doubt.offset, startOffset)];
+  const uncertain = (reason: string): Stored => ({ count, batches, uncertainty: `${about}: ${reason}` });
+  /** Negative for a sequence before the doubt. */
+  const indexOf = (own: number): number => ((own - sequence + 1.5 * SEQUENCES) % SEQUENCES) - SEQUENCES / 2;
+  if (endOffset < doubt.offset) return uncertain('its log is shorter than when the records were sent');
   // Whether retention or compaction has removed a batch since the producer's last one.
   let hasHole = offset > doubt.offset;
   while (offset < endOffset && count < total) {
@@ -49,7 +51,8 @@ export async function findStored(
       await pause(THROTTLED_PAUSE_MS);
       continue;
     }
-    if (fetched.errorCode !== ErrorCode.NONE) throw outOfRange('its log changed while it was read');
+    if (fetched.errorCode !== ErrorCode.NONE)
+      throw new ResponseError(fetched.errorCode, about, 'its log changed while it was read');
     const before = offset;
     for (const at of batchPositions(fetched.records)) {
       const header = headerOf(fetched.records, at);
@@ -57,23 +60,25 @@ export async function findStored(
       hasHole ||= baseOffset > offset;
       offset = baseOffset + span;
       if (header.producerId !== producerId || count === total) continue;
-      const index = (header.baseSequence - sequence + SEQUENCES) % SEQUENCES;
+      const index = indexOf(header.baseSequence);
       const mayFollowRemoved = hasHole;
       hasHole = false;
-      // The upper half has the sequences before the doubt.
-      if (index >= SEQUENCES / 2) continue;
+      if (index < 0) continue;
       // A broker accepts any sequence once a producer has expired, which one with old timestamps does at any moment.
       if (index > count && !mayFollowRemoved)
-        throw new ResponseError(
-          ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-          about,
-          'the broker has stored later records without some of those in doubt',
-        );
+        return uncertain('the broker has stored later records without some of those in doubt');
       count = Math.min(total, index + span);
       if (index < total) batches.push({ baseOffset, count: span });
     }
     // Compaction has removed the end of the log.
     if (offset === before) break;
   }
-  return { count, batches };
+  if (count < total && (hasHole || offset < endOffset)) {
+    // The broker remembers the last committed sequence of a producer for a while after its records are gone.
+    const states = await describeProducers(cluster, [{ topic, partition }]);
+    const lastSequence = states.find((state) => state.producerId === producerId)?.lastSequence ?? -1;
+    if (lastSequence < 0) return uncertain('records have been deleted since the earlier attempt');
+    count = Math.min(total, Math.max(count, indexOf(lastSequence) + 1));
+  }
+  return { count, batches, uncertainty: null };
 }

@@ -4,6 +4,7 @@ import type { CompressionCode, NewRecord } from '../../../protocol/batch';
 import { latestTimestamp, listOffsets } from '../admin/offsets';
 import { type Cluster, isOffline, type Topic } from '../cluster';
 import { ResponseError } from '../errors';
+import { topicMarkOf } from './doubts';
 import { keylessPartition } from './keyless';
 import { type BatchOutcome, isTooLarge, PartitionWriter, type SpacedRecord } from './partition-writer';
 import { partitionOf } from './partitioner';
@@ -60,6 +61,7 @@ export class Producer {
   readonly #cluster: Cluster;
   readonly #options: ProducerOptions;
   #topic: Topic | null = null;
+  #topicMark = '';
   #producerId = -1;
   #producerEpoch = -1;
   /** The broker has assigned the id for this producer alone, so another one can replace it. */
@@ -81,6 +83,15 @@ export class Producer {
     return this.#topic!.partitions.length;
   }
 
+  get topic(): string {
+    return this.#options.topic;
+  }
+
+  /** Of the topic that `start` has found. */
+  get topicMark(): string {
+    return this.#topicMark;
+  }
+
   /** Known after `start`; -1 if the producer is not idempotent. */
   get producerId(): number {
     return this.#producerId;
@@ -100,6 +111,7 @@ export class Producer {
     const { topic, partition, acks, allowAutoTopicCreation } = this.#options;
     const needed = partition === null ? [] : [partition];
     this.#topic = known ?? (await this.#cluster.topic(topic, allowAutoTopicCreation, needed));
+    this.#topicMark = topicMarkOf(this.#cluster.clusterId, this.#topic);
     const count = this.#topic.partitions.length;
     if (partition !== null && partition >= count) {
       throw new ResponseError(

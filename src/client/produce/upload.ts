@@ -5,7 +5,7 @@
 import { HEADER_SIZE_BYTES } from '../../../protocol/batch';
 import { InputError } from '../../text/encoding';
 import { Ranges } from '../../text/ranges';
-import { type Doubt, positionsOf, SEQUENCES, type Stored } from './doubts';
+import { type Doubt, positionsOf, SEQUENCES, type Stored, UndecidableError, WrongTopicError } from './doubts';
 import { type BatchOutcome, type PartitionWriter, USUAL_BATCH_SIZE_BYTES_MAX } from './partition-writer';
 import type { ProducedRecord, Producer, Written } from './producer';
 import { encodedSizeBound } from './topic-limits';
@@ -100,15 +100,27 @@ export class Upload {
   /**
    * Call it before `add`, which must then get the records of the doubts too. It sends only those that the log lacks.
    *
-   * @throws  what `findStored` throws; nothing has been sent then.
+   * @throws WrongTopicError, UndecidableError, and what `findStored` throws. Nothing has been sent then.
    */
   async resume(doubts: readonly Doubt[], findStored: (doubt: Doubt) => Promise<Stored>): Promise<void> {
+    const { topic, topicMark } = this.#producer;
+    if (doubts.some((doubt) => doubt.topicMark !== topicMark)) throw new WrongTopicError(topic);
+    const found: (Stored & { doubt: Doubt; lacking: Ranges })[] = [];
     for (const doubt of doubts) {
+      const stored = await findStored(doubt);
+      found.push({ ...stored, doubt, lacking: doubt.positions.without(doubt.positions.first(stored.count)) });
+    }
+    const uncertain = found.filter(({ uncertainty }) => uncertainty !== null);
+    if (uncertain.length > 0)
+      throw new UndecidableError(
+        uncertain[0]!.uncertainty!,
+        Ranges.unionOf(uncertain.map(({ lacking }) => lacking)),
+        found.filter(({ uncertainty }) => uncertainty === null).map(({ doubt }) => doubt),
+      );
+    for (const { batches, count, doubt, lacking } of found) {
       const { partition, positions, producerId, sequence } = doubt;
-      const { batches, count } = await findStored(doubt);
       const identity = { producerId, producerEpoch: 0 };
       const writer = this.#producer.writerOf(partition, identity, (sequence + count) % SEQUENCES);
-      const lacking = positions.without(positions.first(count));
       this.#resumed.push({ partition, writer, doubt, lacking, awaited: lacking.numbers() });
       this.#confirmed.push(positions.first(count));
       this.#writtenCount += count;
@@ -253,7 +265,7 @@ export class Upload {
   }
 
   #addDoubt(partition: number, sequence: number, positions: Ranges): void {
-    const { producerId } = this.#producer;
+    const { producerId, topicMark } = this.#producer;
     if (producerId < 0) return;
     const at = this.#doubts.findLastIndex((doubt) => doubt.partition === partition);
     const last = this.#doubts[at];
@@ -261,6 +273,7 @@ export class Upload {
       this.#doubts[at] = { ...last, positions: last.positions.union(positions) };
     else
       this.#doubts.push({
+        topicMark,
         producerId,
         partition,
         sequence,

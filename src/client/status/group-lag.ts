@@ -13,9 +13,12 @@ import {
 } from '../admin/offsets';
 import type { Cluster } from '../cluster';
 import { ResponseError } from '../errors';
-import { firstRecordFinder, measureLags } from './unread';
+import { abandonedPartitions } from './abandoned';
+import { firstRecordFinder, measureLags, uncommittedIn } from './unread';
 
 interface GroupPartition extends Omit<PartitionLag, 'leaderEpoch'> {
+  /** From `uncommittedIn`. */
+  readonly uncommitted: number;
   readonly note: string | null;
   readonly members: readonly MemberDescription[];
 }
@@ -32,7 +35,7 @@ export interface GroupLag {
 }
 
 /**
- * Covers every partition that has an offset or a member.
+ * Covers every partition that has an offset or a member, or else those that the group has abandoned.
  *
  * @throws ResponseError  GROUP_ID_NOT_FOUND if the group does not exist
  */
@@ -47,13 +50,17 @@ export async function describeGroupLag(cluster: Cluster, group: string): Promise
     state = (await listGroups(cluster)).find((listed) => listed.group === group)?.state;
   }
   const members = description?.members ?? [];
-  const owned = [...partitionOwners(members, offsets).values()].sort(comparePartitions);
+  const isBare = members.length === 0 && offsets.length === 0 && description?.type !== 'share';
+  const abandoned = (await abandonedPartitions(cluster, isBare ? [group] : [])).get(group);
+  const owned = [...partitionOwners(members, abandoned ?? offsets).values()].sort(comparePartitions);
   const logs = await logRanges(cluster, owned, availableOffsets);
   const lags = await measureLags(logs, offsets, firstRecordFinder(cluster));
   const stored = offsetsByKey(offsets);
   const partitions = owned.map((one) => {
-    const { endOffset = null, lag = null, note = null } = lags.get(partitionKey(one)) ?? {};
-    return { ...one, offset: stored.get(partitionKey(one)) ?? null, endOffset, lag, note };
+    const unread = lags.get(partitionKey(one));
+    const { endOffset = null, lag = null, note = null } = unread ?? {};
+    const uncommitted = unread === undefined ? 0 : uncommittedIn(unread);
+    return { ...one, offset: stored.get(partitionKey(one)) ?? null, endOffset, lag, uncommitted, note };
   });
   const totalLag = partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0);
   return { group, state: state ?? '', assignor: description?.assignor ?? '', members, totalLag, partitions };

@@ -50,6 +50,10 @@ export const unreadIn = <R>(log: LogRange, stored: StoredOffset | undefined): Un
   first: null,
 });
 
+/** How much of a log without a committed offset may be unread; 0 for any other log. */
+export const uncommittedIn = ({ endOffset, lag, startOffset }: Unread<unknown>): number =>
+  lag === null ? endOffset - startOffset : 0;
+
 /** The second step of `measureLags`. */
 export function applyFirstRecord<R extends FirstRecord>(unread: Unread<R>, first: R | 'none' | null): void {
   if (first === 'none')

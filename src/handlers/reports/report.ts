@@ -297,12 +297,16 @@ function reportGroups(query: { topic?: string }, context: RequestContext): Promi
       unread: [],
       hasMoreUnread: false,
     };
-    const uncommitted = (query.topic === undefined ? [...view.subscribedTopics] : []).filter(
-      (topic) => !offsets.has(topic) && findVisibleTopic(context, topic) !== undefined,
-    );
-    if (uncommitted.length > 0) report.uncommittedTopics = uncommitted;
     reports.push(report);
-    leftBytes -= REPORTED_OFFSET_BYTES * uncommitted.length;
+    for (const topic of view.subscribedTopics) {
+      const all = (query.topic ?? topic) === topic ? findVisibleTopic(context, topic)?.partitions : undefined;
+      const isUncommitted = (index: number): boolean => (offsets.get(topic)?.get(index)?.offset ?? -1) < 0;
+      const indexes = (all ?? []).map(({ index }) => index).filter(isUncommitted);
+      if (indexes.length === 0 || type === 'share') continue;
+      report.uncommitted ??= [];
+      report.uncommitted.push([topic, indexes]);
+      leftBytes -= REPORTED_OFFSET_BYTES * indexes.length;
+    }
     leftBytes -= REPORTED_GROUP_BYTES + 4 * group.length;
     for (const topic of topics) {
       const id = findVisibleTopic(context, topic)?.id;

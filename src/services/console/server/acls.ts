@@ -16,7 +16,7 @@ import {
   supportedOperations,
   unmatchedPart,
 } from '../../../client/admin/acls';
-import { commandLine, optionWith } from '../../../text/command-line';
+import { optionWith } from '../../../text/command-line';
 import type { Calls } from './api';
 import type { Change } from './common-api';
 import { type Context, changedBy, connectionOptions, demandOnCluster } from './context';
@@ -24,6 +24,7 @@ import { clusterDenial } from './denials';
 import { ConsoleError, invalid } from './errors';
 import { type Input, isName } from './input';
 import { checkAclChange } from './lockout';
+import { shownCommand } from './shown-commands';
 
 const RESOURCE_OPTIONS: Readonly<Partial<Record<AclResourceType, string>>> = {
   TOPIC: '--topic',
@@ -163,6 +164,6 @@ export async function explainAccess(input: Input, context: Context): Promise<Cal
   const command =
     isAllowed || rule !== null
       ? null
-      : commandLine('acl add', [], [...commandOptions([missing]), ...connectionOptions(context)]);
+      : shownCommand('acl add', [], [...commandOptions([missing]), ...connectionOptions(context)]);
   return { isAllowed, reason, rule, command };
 }

@@ -381,6 +381,15 @@ export interface Rest {
   doubts: string[];
 }
 
+/** The broker cannot tell whether it has ever stored `count` of the records in doubt. The user chooses the next `rest`. */
+export interface Undecidable {
+  reason: string;
+  count: number;
+  including: Rest;
+  /** null if nothing else is left. */
+  excluding: Rest | null;
+}
+
 /** What the request must decide before anything is written. */
 export interface Questions {
   /** It lacks `oldRecords`. */
@@ -409,6 +418,8 @@ export interface ExpiredRecords {
 }
 
 export interface ProduceResult extends Change {
+  /** Nothing is written then. */
+  undecidable?: Undecidable;
   /** The records that this request has written, or found to be written. */
   count: number;
   /** The first 1,000 of them. */
@@ -472,7 +483,7 @@ export interface TopicDetail extends Gathered {
   /** null without Describe on the cluster. */
   writers: TopicClient[] | null;
   readers: TopicClient[] | null;
-  groups: Pick<GroupSummary, 'group' | 'lag' | 'isLagEstimate'>[];
+  groups: Pick<GroupSummary, 'group' | 'lag' | 'isLagEstimate' | 'uncommitted'>[];
 }
 
 export interface TopicClient extends Traffic {
@@ -498,6 +509,8 @@ export interface GroupSummary {
   topics: string[];
   /** In offsets; null: unknown. */
   lag: number | null;
+  /** The offsets in its partitions without a commit, which may be unread too. */
+  uncommitted?: number;
   /** The age of the oldest first unread record; null if unknown, as without Read on the topics. */
   lagMs: number | null;
   /** Some partitions with lag were not read, so `lagMs` is a lower bound. */
@@ -546,6 +559,8 @@ export interface GroupPartition {
   endOffset: number | null;
   /** 0 if only markers or aborted records are left; `note` then says so. */
   lag: number | null;
+  /** Without a commit: the offsets in the log, which may be unread. */
+  uncommitted?: number;
   /** The age of the first unread record; null if unknown, as without Read on the topic. */
   lagMs: number | null;
   /** The offset of the first unread record, for `record`. */

@@ -2,7 +2,6 @@
 import { alterConfigs, ConfigSource, describeConfigs, ResourceType } from '../../../client/admin/configs';
 import { configsOf } from '../../../metadata/image';
 import { describeMirror, listMirrors } from '../../../migration/mirror/admin/control';
-import { shellWords } from '../../../text/command-line';
 import type { MirrorSummary } from './admin-api';
 import type { Calls } from './api';
 import type { Change, Empty } from './common-api';
@@ -10,6 +9,7 @@ import { advertisedAddress, type Context, clientListenerOf, connectionOptions } 
 import { clusterDenial } from './denials';
 import { invalid } from './errors';
 import type { Input } from './input';
+import { shownCommand } from './shown-commands';
 
 const PARTITIONS_SHOWN = 500;
 
@@ -52,18 +52,17 @@ export async function alterSetting(input: Input, context: Context): Promise<Chan
     { operation: value === null ? 'delete' : 'set', key, value },
   ]);
   // The value may be a password, or contain one.
-  const isPublic = /^[\w.-]*$/.test(value ?? '') && !/password|secret|key$|token|jaas/i.test(key);
+  const isPublic = !/[@=?]/.test(value ?? '') && !/password|secret|key$|token|jaas/i.test(key);
+  // Brackets keep a list together.
+  const shown = !isPublic ? '[VALUE]' : value?.includes(',') ? `[${value}]` : value;
   const words = [
-    'kafka-configs',
     '--alter',
     '--entity-type',
     'brokers',
     ...(name === '' ? ['--entity-default'] : ['--entity-name', name]),
-    ...(value === null
-      ? ['--delete-config', key]
-      : ['--add-config', `${key}=${isPublic ? value : '[VALUE]'}`]),
+    ...(value === null ? ['--delete-config', key] : ['--add-config', `${key}=${shown}`]),
   ];
-  context.changed(`run ${shellWords(...words)}`);
+  context.changed(`run ${shownCommand('kafka-configs', [], words)}`);
   const { image } = broker.services.metadata;
   const exceptions = [...image.brokers.keys()].filter(
     (id) => name === '' && configsOf(image, ResourceType.broker, `${id}`).has(key),
@@ -71,14 +70,18 @@ export async function alterSetting(input: Input, context: Context): Promise<Chan
   const note = `This has no effect on a broker with a value of its own: broker ${exceptions.join(', ')}.`;
   return {
     ...(exceptions.length > 0 && { note }),
-    command: shellWords(
-      ...words,
-      '--bootstrap-server',
-      advertisedAddress(context, broker.nodeId, clientListenerOf(context)),
-      // Kafka's tools take their security settings only from a file.
-      ...(connectionOptions(context).some((option) => /^--(?:tls|sasl)/.test(option))
-        ? ['--command-config', 'FILE']
-        : []),
+    command: shownCommand(
+      'kafka-configs',
+      [],
+      [
+        ...words,
+        '--bootstrap-server',
+        advertisedAddress(context, broker.nodeId, clientListenerOf(context)),
+        // Kafka's tools take their security settings only from a file.
+        ...(connectionOptions(context).some((option) => /^--(?:tls|sasl)/.test(option))
+          ? ['--command-config', 'FILE']
+          : []),
+      ],
     ),
   };
 }

@@ -1,6 +1,5 @@
 /** The console's routes that change connectors. */
 import {
-  ACTIONS,
   control,
   create,
   remove,
@@ -11,24 +10,25 @@ import {
 } from '../../../client/cdc/connector-control';
 import { parseConnector, parseSettings, withoutNulls } from '../../../client/cdc/connector-settings';
 import { publicConfig } from '../../../client/cdc/secrets';
-import { commandLine, optionWith } from '../../../text/command-line';
+import { optionWith } from '../../../text/command-line';
 import type { Change } from './common-api';
 import { demandConfigAccess, demandControl } from './connect-access';
 import { callConnect, connectOf, shownUrl, URL_KEY } from './connect-rest';
 import { type Context, connectionOptions } from './context';
 import { ConsoleError, failUnchanged, invalid } from './errors';
 import { Input } from './input';
+import { shownCommand, type Verb } from './shown-commands';
 
 /** A command names a file for the settings, which keeps their secrets off the screen. */
 const SETTINGS_FILE = 'connector.json';
 
 const commandOf = (
   context: Context,
-  verb: string,
+  verb: Verb<'connector'>,
   name: string,
   options: readonly string[] = [],
 ): Change => ({
-  command: commandLine(
+  command: shownCommand(
     `connector ${verb}`,
     [name],
     [...options, '--connect', shownUrl(context), ...connectionOptions(context)],
@@ -49,7 +49,7 @@ async function shownConnector(input: Input, context: Context): Promise<string> {
 
 export async function controlConnector(input: Input, context: Context): Promise<Change> {
   await demandControl(context);
-  const action = input.choice('action', Object.keys(ACTIONS) as (keyof typeof ACTIONS)[]);
+  const action = input.choice('action', ['pause', 'resume', 'restart']);
   const name = await shownConnector(input, context);
   await control(connectOf(context), name, action);
   context.changed(`${action} connector ${name}`);

@@ -6,11 +6,12 @@ import type { MemoryAccount } from '../../../http/memory';
 import { CLUSTER_NAME, Operation, Resource } from '../../../security/authorizer/actions';
 import type { Permissions } from '../../../security/authorizer/permissions';
 import type { EventSubject } from '../../../telemetry/events';
-import { commandLine, optionWith } from '../../../text/command-line';
+import { optionWith } from '../../../text/command-line';
 import type { Change } from './common-api';
 import { ConsoleError } from './errors';
 import type { ResponseBuffers } from './response-buffers';
 import type { Samples } from './samples';
+import { type PyralogCommand, shownCommand } from './shown-commands';
 
 export type Apis = typeof import('../../in-broker/apis');
 
@@ -133,11 +134,11 @@ export function registryOptions(context: Addressed): string[] | null {
 /** Logs a change, and returns the command that does the same. */
 export function changedBy(
   context: Context,
-  command: string,
+  command: PyralogCommand,
   names: readonly string[],
   options: readonly (string | number)[] = [],
   subject?: Parameters<Context['changed']>[1],
 ): Change {
-  context.changed(`run ${commandLine(command, names, options)}`, subject);
-  return { command: commandLine(command, names, [...options, ...connectionOptions(context)]) };
+  context.changed(`run ${shownCommand(command, names, options)}`, subject);
+  return { command: shownCommand(command, names, [...options, ...connectionOptions(context)]) };
 }

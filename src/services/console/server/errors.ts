@@ -1,6 +1,7 @@
 /** The errors of the console's API. */
 import { ConnectError } from '../../../client/cdc/connect-api';
 import { BrokerConnectionError, ResponseError } from '../../../client/errors';
+import { WrongTopicError } from '../../../client/produce/doubts';
 import { RejectedRequestError } from '../../../http/errors';
 import { CopyError } from '../../../migration/common/errors';
 import { LimitError, PayloadError, SchemaError } from '../../../schema/errors';
@@ -49,7 +50,7 @@ export function codeOf(error: unknown): Code | null {
   if (error instanceof RegistryError)
     return error.errorCode >= 50_000 ? 'unavailable' : error.errorCode === 40_301 ? 'forbidden' : 'invalid';
   if (error instanceof RejectedRequestError) return error.status === 503 ? 'busy' : 'invalid';
-  const ofInput = [PayloadError, SchemaError, LimitError, JsonSyntaxError];
+  const ofInput = [PayloadError, SchemaError, LimitError, JsonSyntaxError, WrongTopicError];
   return ofInput.some((type) => error instanceof type) ? 'invalid' : null;
 }
 

@@ -2,7 +2,8 @@
 import { partitionKey, type TopicPartition } from '../../../client/admin/offsets';
 import { gatherReports, joined } from '../../../client/admin/reports';
 import { sharePartitions } from '../../../client/admin/share-groups';
-import { applyFirstRecord, type Unread, unreadIn } from '../../../client/status/unread';
+import { abandonedPartitions } from '../../../client/status/abandoned';
+import { applyFirstRecord, type Unread, uncommittedIn, unreadIn } from '../../../client/status/unread';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../../metadata/internal-topics';
 import { Operation } from '../../../security/authorizer/actions';
 import type { GroupReport } from '../../../telemetry/reports';
@@ -60,19 +61,36 @@ export async function groupSummaries(
   );
   for (const report of reports.filter(({ type }) => type === 'share').slice(0, SHARE_GROUPS_MAX))
     await addShareOffsets(report, query.topic, context);
-  const partitions = reports.flatMap(({ unread }) =>
-    unread.map(([topic, partition]) => ({ topic, partition })),
+  const bare = reports.filter(
+    ({ members, topics, type }) => members === 0 && topics.length === 0 && type !== 'share',
   );
+  const abandoned = await abandonedPartitions(
+    context.cluster,
+    bare.map(({ group }) => group),
+  );
+  const uncommittedOf = ({ group, uncommitted = [] }: GroupReport): TopicPartition[] =>
+    abandoned.get(group) ??
+    uncommitted.flatMap(([topic, indexes]) => indexes.map((partition) => ({ topic, partition })));
+  const partitions = reports.flatMap((report) => [
+    ...report.unread.map(([topic, partition]) => ({ topic, partition })),
+    ...uncommittedOf(report),
+  ]);
   await context.pause();
   const logs = byKey(await logRanges(context, [...byKey(partitions).values()]));
   const groups: GroupSummary[] = [];
   const positions: Position[] = [];
-  for (const { unread, hasMoreUnread, uncommittedTopics = [], ...report } of reports) {
+  for (const report of reports) {
+    const { unread, hasMoreUnread, uncommitted: _, ...rest } = report;
+    const uncommitted = uncommittedOf(report);
+    const unknown = uncommitted
+      .flatMap((one) => logs.get(partitionKey(one)) ?? [])
+      .reduce((sum, log) => sum + uncommittedIn(unreadIn(log, undefined)), 0);
     const summary = {
-      ...report,
-      topics: [...report.topics, ...uncommittedTopics],
+      ...rest,
+      topics: [...new Set([...report.topics, ...uncommitted.map(({ topic }) => topic)])],
+      ...(unknown > 0 && { uncommitted: unknown }),
       lagMs: null,
-      isLagMsPartial: hasMoreUnread,
+      isLagMsPartial: hasMoreUnread || unknown > 0,
       isLagEstimate: hasMoreUnread,
     };
     groups.push(summary);

@@ -11,9 +11,10 @@ import {
   readGroupState,
   shiftOf,
 } from '../../../client/consume/reset-offsets';
-import { measureLags } from '../../../client/status/unread';
+import { abandonedPartitions } from '../../../client/status/abandoned';
+import { measureLags, uncommittedIn } from '../../../client/status/unread';
 import { nodeIdOfInProcessHost } from '../../../config/in-process-listener';
-import { commandLine, optionWith } from '../../../text/command-line';
+import { optionWith } from '../../../text/command-line';
 import type { GroupDetail, GroupPartition, ResetResult } from './api';
 import type { Change } from './common-api';
 import { type Context, changedBy, connectionOptions, seesTopic } from './context';
@@ -22,6 +23,7 @@ import { ConsoleError, invalid } from './errors';
 import { ageOf, FirstUnread } from './first-unread';
 import type { Input } from './input';
 import { logRanges, partitionsOf } from './ranges';
+import { shownCommand } from './shown-commands';
 
 async function existingGroup(group: string, { cluster }: Context): Promise<GroupDescription> {
   const description = await findGroup(cluster, group);
@@ -107,6 +109,11 @@ async function partitionLags(
     for (const { partitions, topic } of assigned)
       for (const partition of partitions) rowOf({ topic, partition }).memberIds.push(memberId);
   }
+  const isBare = members.length === 0 && offsets.length === 0 && description.type !== 'share';
+  for (const partitions of (
+    await abandonedPartitions(context.cluster, isBare ? [description.group] : [])
+  ).values())
+    partitions.forEach(rowOf);
   const firstUnread = new FirstUnread(context);
   const logs = await logRanges(context, [...rows.values()]);
   const lags = await measureLags(logs, offsets, async (unread) => {
@@ -116,7 +123,9 @@ async function partitionLags(
       ? record
       : { kind: record.kind, offset: record.offset, timestamp: record.timestamp };
   });
-  for (const [key, { endOffset, first, lag, note }] of lags) {
+  for (const [key, unread] of lags) {
+    const { endOffset, first, lag, note } = unread;
+    if (lag === null) rows.get(key)!.uncommitted = uncommittedIn(unread);
     const lagMs = lag === 0 ? 0 : first && ageOf(first.timestamp, context);
     Object.assign(rows.get(key)!, { endOffset, lag, lagMs, note, nextOffset: first?.offset ?? null });
   }
@@ -165,9 +174,9 @@ export async function resetOffsets(input: Input, context: Context): Promise<Rese
     if (obstacle !== null) throw new ConsoleError('conflict', obstacle);
     await applyOffsetReset(cluster, plan);
     context.samples.forgetLag(group);
-    context.changed(`run ${commandLine('group seek', [group], options)}`, { group });
+    context.changed(`run ${shownCommand('group seek', [group], options)}`, { group });
   }
-  const command = commandLine('group seek', [group], [...options, ...connectionOptions(context)]);
+  const command = shownCommand('group seek', [group], [...options, ...connectionOptions(context)]);
   return { command, partitions, timestampMs, obstacle, warnings: plan.warnings };
 }
 

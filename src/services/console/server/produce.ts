@@ -2,14 +2,13 @@
 import { ErrorCode } from '../../../../protocol';
 import { buildBatch, CompressionCode } from '../../../../protocol/batch';
 import { ResponseError } from '../../../client/errors';
-import { type Doubt, doubtText, positionsOf } from '../../../client/produce/doubts';
+import { type Doubt, doubtText, positionsOf, UndecidableError } from '../../../client/produce/doubts';
 import { byKeyText, type CopiedRecord, PLACEMENTS, recordPlacer } from '../../../client/produce/placement';
 import { type ProducedRecord, Producer, type Written } from '../../../client/produce/producer';
 import { dataSizeOf } from '../../../client/produce/record-json';
 import { Upload, type UploadOutcome } from '../../../client/produce/upload';
 import { Operation, Resource } from '../../../security/authorizer/actions';
 import { bytesJson } from '../../../text/bytes-json';
-import { commandLine, shellWords } from '../../../text/command-line';
 import { counted } from '../../../text/counted';
 import { Ranges } from '../../../text/ranges';
 import type { ProduceResult, Questions, Rest, WritePlan } from './api';
@@ -18,7 +17,8 @@ import { ConsoleError, failUnchanged, invalid } from './errors';
 import { expiredAmong, keepForEver } from './expired-records';
 import type { Input } from './input';
 import { topicIdOf } from './ranges';
-import { planIn, type Remainder, remainderIn, resume } from './write-rest';
+import { shownCommand, shownProgram } from './shown-commands';
+import { choicesAfter, planIn, type Remainder, remainderIn, resume } from './write-rest';
 import { typedRecord, uploadedRecords } from './written-records';
 
 const COMMAND_LENGTH_MAX = 10_000;
@@ -33,7 +33,7 @@ function produceCommand(
   options: readonly string[],
   context: Context,
 ): string {
-  const command = commandLine('produce', [topic], ['--json', ...options, ...connectionOptions(context)]);
+  const command = shownCommand('produce', [topic], ['--json', ...options, ...connectionOptions(context)]);
   if (typed === null || dataSizeOf(typed) > COMMAND_LENGTH_MAX) return `${command} < FILE`;
   const line = JSON.stringify({
     partition: typed.partition ?? undefined,
@@ -45,7 +45,7 @@ function produceCommand(
   });
   return line.length > COMMAND_LENGTH_MAX
     ? `${command} < FILE`
-    : `${shellWords('printf', '%s', line)} | ${command}`;
+    : `${shownProgram('printf', '%s', line)} | ${command}`;
 }
 
 /** Empty if the record is not too large. */
@@ -56,7 +56,7 @@ async function sizeRemedy(record: ProducedRecord, producer: Producer, context: C
   ];
   const options = ['--set', `max.message.bytes=${length}`, ...connectionOptions(context)];
   return length > batchSizeBytesMax
-    ? ` To raise the limit: ${commandLine('topic alter', [topic], options)}`
+    ? ` To raise the limit: ${shownCommand('topic alter', [topic], options)}`
     : '';
 }
 
@@ -181,6 +181,7 @@ export async function planWrite(input: Input, context: Context): Promise<WritePl
   const ends = await producer.endOffsets([...byPartition.keys()]);
   const plan = [...byPartition].map(
     ([partition, parts]): Doubt => ({
+      topicMark: producer.topicMark,
       producerId: producer.producerId,
       partition,
       sequence: 0,
@@ -218,6 +219,7 @@ export async function produce(input: Input, context: Context): Promise<ProduceRe
   const { doubts = [], notWritten = Ranges.NONE } = remainder ?? {};
   const options = [
     input.has('partitionBy') ? ['--partition-by', input.name('partitionBy')] : [],
+    input.fields.oldRecords === 'expire' ? ['--no-keep-old'] : [],
     notWritten.isEmpty ? [] : ['--only', `${notWritten}`],
     doubts.length === 0 ? [] : ['--settle', doubts.map(doubtText).join('/')],
   ];
@@ -237,7 +239,12 @@ export async function produce(input: Input, context: Context): Promise<ProduceRe
     { onWritten },
     prepared.plan.map(({ offset, partition }) => [partition, offset]),
   );
-  await resume(upload, topic, doubts, context).catch(failUnwritten);
+  try {
+    await resume(upload, topic, doubts, context);
+  } catch (error) {
+    if (!(error instanceof UndecidableError)) return failUnwritten(error);
+    return { ...result, undecidable: choicesAfter(error, notWritten, prepared.restOf) };
+  }
   const { writtenCount: foundCount } = await upload.settled();
   const kept = prepared.keepsOld ? await keepForEver(topic, context) : null;
   const outcome = await write(upload, lists, prepared.plan, context);

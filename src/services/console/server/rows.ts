@@ -6,7 +6,6 @@ import { keyMatcher } from '../../../client/cdc/table-lookup';
 import type { Part } from '../../../client/cdc/table-records';
 import { RangeStore, SharedKeyError } from '../../../client/cdc/table-stores';
 import { compacts } from '../../../config/topic-config';
-import { commandLine } from '../../../text/command-line';
 import { parseTime } from '../../../text/time';
 import { selectedLogs } from './browse';
 import type { RowPage, RowsLine } from './cdc-api';
@@ -18,6 +17,7 @@ import type { Input } from './input';
 import type { Decoded } from './payloads';
 import { spanOf } from './ranges';
 import { Meter, scan } from './scan';
+import { shownCommand } from './shown-commands';
 import type { StoredRecord } from './stored-record';
 
 const ROWS_MAX = 200;
@@ -173,7 +173,7 @@ export async function* readRows(input: Input, context: Context): AsyncGenerator<
     for (const warning of page.warnings) warnings.add(warning);
     after = page.next;
   } while (page.rows.length === 0 && after !== null);
-  const command = commandLine(
+  const command = shownCommand(
     'consume',
     [topic],
     [

@@ -2,7 +2,7 @@
 import { ConnectJson } from '../../../client/cdc/logical-values';
 import { Budget } from '../../../schema/budget';
 import { findMessage, messagesOf } from '../../../schema/message-names';
-import { commandLine, optionWith, shellWords } from '../../../text/command-line';
+import { optionWith } from '../../../text/command-line';
 import { readableMessages, readableRejection } from '../../../text/schema-messages';
 import type { SchemaInput } from './admin-api';
 import type { Calls } from './api';
@@ -11,6 +11,7 @@ import { type Context, registryOf, registryOptions } from './context';
 import { codecOf, connectSchemaIn, hasSchemas, PAYLOAD_STEPS, schemasOf } from './decoder';
 import { ConsoleError, codeOf, invalid } from './errors';
 import type { Input } from './input';
+import { shownCommand, shownProgram, type Verb } from './shown-commands';
 import { indented, REGISTRY_OFF } from './subjects';
 
 const FILES = { AVRO: 'FILE.avsc', PROTOBUF: 'FILE.proto', JSON: 'FILE.json' } as const;
@@ -57,12 +58,14 @@ const schemaIn = (input: Input) => ({
 
 function changed(
   context: Context,
-  verb: string,
+  verb: Verb<'schema'>,
   names: readonly string[],
   options: readonly string[] = [],
 ): Change {
-  context.changed(`run ${commandLine(`schema ${verb}`, names, options)}`);
-  return { command: commandLine(`schema ${verb}`, names, [...options, ...(registryOptions(context) ?? [])]) };
+  context.changed(`run ${shownCommand(`schema ${verb}`, names, options)}`);
+  return {
+    command: shownCommand(`schema ${verb}`, names, [...options, ...(registryOptions(context) ?? [])]),
+  };
 }
 
 export async function registerSchema(
@@ -105,7 +108,9 @@ export async function configureSubject(input: Input, context: Context): Promise<
   if (body) return changed(context, 'compatibility', [input.name('subject')], ['--set', body.compatibility]);
   context.changed(`give subject ${input.name('subject')} the default compatibility level`);
   const { url = DEFAULT_REGISTRY_URL, user = null } = registryOf(context) ?? {};
-  return { command: shellWords('curl', '-X', 'DELETE', ...(user === null ? [] : ['-u', user]), url + path) };
+  return {
+    command: shownProgram('curl', '-X', 'DELETE', ...(user === null ? [] : ['-u', user]), url + path),
+  };
 }
 
 /** A soft deletion, after which records can still be decoded. */

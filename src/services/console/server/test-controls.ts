@@ -1,12 +1,12 @@
 /** The test controls as the console offers them. */
 
-import { commandLine } from '../../../text/command-line';
 import type { TestEndpoint } from '../../admin/test-controls';
 import type { Calls, TestState } from './api';
 import { isChange } from './change-routes';
 import type { Context } from './context';
 import { ConsoleError, invalid } from './errors';
 import { Input } from './input';
+import { shownCommand, type Verb } from './shown-commands';
 
 const POSITIONAL: readonly string[] = ['duration', 'name', 'id'];
 const DEFAULT_ADMIN = /^(?:localhost|127\.0\.0\.1):9644$/;
@@ -57,8 +57,10 @@ export async function runTest(
     const option = `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     return value === true ? option : `${option}=${value}`;
   });
-  if (isChange('test', input.fields)) context.changed(`run ${commandLine(`test ${name}`, names, options)}`);
+  // The page shows the command only after the changes that it offers.
+  const shown = `test ${name as Verb<'test'>}` as const;
+  if (isChange('test', input.fields)) context.changed(`run ${shownCommand(shown, names, options)}`);
   const connection = DEFAULT_ADMIN.test(admin) ? [] : ['--admin', admin];
-  const command = commandLine(`test ${name}`, names, [...options, ...connection]);
+  const command = shownCommand(shown, names, [...options, ...connection]);
   return { command, result: result as Record<string, unknown> };
 }

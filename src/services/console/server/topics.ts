@@ -20,6 +20,7 @@ import { groupSummaries } from './group-list';
 import { Input, isName } from './input';
 import { isBrokerUp, leadershipOf } from './leadership';
 import { logRanges, partitionsOf } from './ranges';
+import type { Verb } from './shown-commands';
 
 const DYNAMIC_TOPIC_CONFIG = 1;
 const TOPIC_RESOURCE = 2;
@@ -131,7 +132,12 @@ export async function describeTopic(input: Input, context: Context): Promise<Top
     readers: clientsThat('reads'),
     groups: groups
       .filter(({ topics }) => topics.includes(topic))
-      .map(({ group, isLagEstimate, lag }) => ({ group, lag, isLagEstimate })),
+      .map(({ group, isLagEstimate, lag, uncommitted }) => ({
+        group,
+        lag,
+        isLagEstimate,
+        ...(uncommitted && { uncommitted }),
+      })),
     missingBrokers: gathered.missingBrokers,
   };
 }
@@ -164,8 +170,12 @@ function configsIn(input: Input): [key: string, value: string | null][] {
   });
 }
 
-const changed = (context: Context, topic: string, verb: string, ...options: (string | number)[]): Change =>
-  changedBy(context, `topic ${verb}`, [topic], options, { topic });
+const changed = (
+  context: Context,
+  topic: string,
+  verb: Verb<'topic'>,
+  ...options: (string | number)[]
+): Change => changedBy(context, `topic ${verb}`, [topic], options, { topic });
 
 export async function addTopic(input: Input, context: Context): Promise<Change> {
   const name = input.name('topic');

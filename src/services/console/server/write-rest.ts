@@ -1,6 +1,6 @@
 /** What a failed write has left: reads it from a request, and looks for its doubtful records in the log. */
 import { findStored } from '../../../client/consume/find-stored';
-import { type Doubt, parseDoubt } from '../../../client/produce/doubts';
+import { type Doubt, parseDoubt, type UndecidableError } from '../../../client/produce/doubts';
 import type { Upload } from '../../../client/produce/upload';
 import { Operation } from '../../../security/authorizer/actions';
 import { brokerCaller } from '../../../security/principal';
@@ -8,6 +8,7 @@ import { CONSOLE_CLIENT_ID } from '../../../telemetry/reports';
 import { counted } from '../../../text/counted';
 import { Ranges } from '../../../text/ranges';
 import { clientFor } from '../../admin/client';
+import type { Rest, Undecidable } from './api';
 import { type Context, seesTopic } from './context';
 import { invalid } from './errors';
 import { Input } from './input';
@@ -92,4 +93,17 @@ export async function resume(
     own?.destroy();
     memory.release('fetch');
   }
+}
+
+export function choicesAfter(
+  { message, others: doubts, positions }: UndecidableError,
+  notWritten: Ranges,
+  restOf: (remainder: Remainder) => Rest,
+): Undecidable {
+  return {
+    reason: message,
+    count: positions.count,
+    including: restOf({ notWritten: notWritten.union(positions), doubts }),
+    excluding: notWritten.isEmpty && doubts.length === 0 ? null : restOf({ notWritten, doubts }),
+  };
 }

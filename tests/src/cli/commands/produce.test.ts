@@ -5,6 +5,7 @@ import { PassThrough, Readable } from 'node:stream';
 import type { Argv } from 'yargs';
 import { produceCommand, runProduce } from '../../../../src/cli/commands/produce';
 import { topicCommand } from '../../../../src/cli/commands/topic';
+import { topicMarkOf } from '../../../../src/client/produce/doubts';
 import { Broker } from '../../../../src/embedded';
 import { runCommand } from '../../../support/admin-broker';
 
@@ -107,6 +108,17 @@ test.each([
   ]);
 });
 
+test.each([
+  ['7', /^! Warning: retention.ms=7 deletes records after 7 milliseconds/],
+  ['604800', /^! Warning: .* after 10 minutes/],
+  ['3600000', /^t+ \w+\n$/],
+  ['-1', /^t+ \w+\n$/],
+])('topic create and topic alter say what retention.ms=%s means if it is short', async (value, expected) => {
+  topic += 't';
+  for (const command of [`create ${topic} -c`, `alter ${topic} --set`])
+    expect(await run(`topic ${command} retention.ms=${value}`)).toMatch(expected);
+});
+
 test('a selection beyond the input is reported', async () => {
   await createTopic();
   expect(await fromPipe('--only 3-', '1\n2\n')).toBe(
@@ -128,7 +140,7 @@ test('a failure ends the command while its input is open, and a lost response ma
     'Unknown: lines 2-3',
     'Not written: lines 4-',
     expect.stringMatching(
-      /^To send what the topic lacks, pass the same input again with --only 4- --settle \d+:0:1:1:2-3$/,
+      /^To send what the topic lacks, pass the same input again with --only 4- --settle \w{8}:\d+:0:1:1:2-3$/,
     ),
     'exit 1',
     '',
@@ -156,10 +168,47 @@ test('unknown lines that are not stored are sent by the named option, also after
     expect(await fromPipe(advice, '1\n2\n')).toBe('');
     expect(await stored()).toEqual(['1', '2']);
   }
-  expect(await fromPipe('--settle 7:0:0:9:1', '1\n')).toMatch(
-    /log is shorter.*\nNothing was written.*--only 1\n/,
+  expect(await fromPipe(advice.replace(':0:0:0:', ':0:0:9:'), '1\n')).toMatch(
+    /log is shorter.*\nNothing was written.*\n.*--only 1-2 instead.*\nNothing else is left/,
   );
   expect(await fromPipe('--settle 1-2', '1\n')).toContain('expected the value that a failed run has printed');
+});
+
+/** Returns the advice after a run that has left lines 1 and 2 unknown, and has not written line 3. */
+async function adviceForUnknownLines(): Promise<string> {
+  await createTopic();
+  for (const error of ['KAFKA_STORAGE_ERROR', 'TOPIC_AUTHORIZATION_FAILED'])
+    broker.test.fault({ api: 'Produce', topic, error, times: 1 });
+  return `--only 3 ${adviceIn(await fromPipe('', '1\n2\n'))}`;
+}
+
+test('--settle is refused for another topic, and for a new one of the same name', async () => {
+  const [advice, own] = [await adviceForUnknownLines(), topic];
+  await run(`topic delete ${own}`);
+  expect(await fromPipe(advice, '1\n2\n3\n')).toContain('UNKNOWN_TOPIC_OR_PARTITION');
+  for (topic of [own, `${own}t`]) {
+    await run(`topic create ${topic}`);
+    expect(await fromPipe(advice, '1\n2\n3\n')).toContain('wrote to another topic or cluster');
+    expect(await stored()).toEqual([]);
+  }
+});
+
+test('the copy of a topic in another cluster has another mark', () => {
+  const copied = { name: 't', id: 'same' };
+  expect(topicMarkOf('one', copied)).not.toBe(topicMarkOf('other', copied));
+});
+
+test.each([
+  ['To send them anyway', ['1', '2', '3']],
+  ['To leave them out', ['3']],
+])('where deleted records hide an outcome, the user chooses: %s', async (choice, expected) => {
+  const advice = await adviceForUnknownLines();
+  await fromPipe('', 'other\n');
+  await run(`topic trim ${topic} --to end`);
+  const output = await fromPipe(advice, '1\n2\n3\n');
+  expect(output).toContain('cannot tell whether it has ever stored 2 unknown lines');
+  expect(await fromPipe(adviceIn(output.slice(output.indexOf(choice))), '1\n2\n3\n')).toBe('');
+  expect(await stored()).toEqual(expected);
 });
 
 test.each([30, 3_000])('of %i lines with keys, the named option sends exactly the rest', async (count) => {

@@ -94,11 +94,11 @@ test.each([0, 1, 3, 6])('a doubt of six records is completed if the log has %i o
   const records = Array.from({ length: 9 }, (_, position) => recordAt(position));
   await producer.write(records.slice(0, 2));
   for (const record of records.slice(2, 2 + count)) await producer.write([record]);
-  const { producerId } = producer;
+  const { producerId, topicMark } = producer;
   const second = await producerOf(topic);
   const upload = new Upload(second.producer);
   await upload.resume(
-    [{ producerId, partition: 0, sequence: 2, offset: 0, positions: Ranges.between(2, 7) }],
+    [{ topicMark, producerId, partition: 0, sequence: 2, offset: 0, positions: Ranges.between(2, 7) }],
     (doubt) => findStored(second.cluster, topic, doubt),
   );
   await upload.add(records.slice(2));
@@ -106,10 +106,16 @@ test.each([0, 1, 3, 6])('a doubt of six records is completed if the log has %i o
   expect((await storedIn(topic)).map(({ position }) => position)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
 });
 
+const deleteBefore = async (cluster: Cluster, name: string, offset: number) =>
+  (await cluster.any()).send(
+    { request: DeleteRecordsRequest, response: DeleteRecordsResponse },
+    { topics: [{ name, partitions: [{ partitionIndex: 0, offset }] }], timeoutMs: 60_000 },
+  );
+
 /** Has stored records 0 and 1, and then 4 and 5. Their timestamps are so old that the broker forgets it in between. */
 async function doubtBeforeLaterBatch(topic: string, storesDoubt: boolean) {
   const { cluster, producer } = await producerOfNew(topic, 1);
-  const { producerId } = producer;
+  const { producerId, topicMark } = producer;
   const write = (sequence: number) =>
     producer
       .writerOf(0, { producerId, producerEpoch: 0 }, sequence)
@@ -118,28 +124,62 @@ async function doubtBeforeLaterBatch(topic: string, storesDoubt: boolean) {
   if (storesDoubt) await write(2);
   await broker.test.advance('11m');
   expect(await write(4)).toMatchObject([{ kind: 'written' }]);
-  const doubt = { producerId, partition: 0, sequence: 2, offset: 2, positions: Ranges.between(2, 3) };
+  const doubt = {
+    topicMark,
+    producerId,
+    partition: 0,
+    sequence: 2,
+    offset: 2,
+    positions: Ranges.between(2, 3),
+  };
   return { cluster, find: () => findStored(cluster, topic, doubt) };
 }
 
 test('a later batch does not prove a doubt of which the log has never had the records', async () => {
   const { find } = await doubtBeforeLaterBatch('skipped', false);
-  await expect(find()).rejects.toThrow('has stored later records without');
+  expect(await find()).toMatchObject({
+    count: 0,
+    uncertainty: expect.stringContaining('has stored later records without'),
+  });
 });
 
 test('a later batch proves a doubt whose records have been deleted', async () => {
   const { cluster, find } = await doubtBeforeLaterBatch('deleted', true);
-  await (await cluster.any()).send(
-    { request: DeleteRecordsRequest, response: DeleteRecordsResponse },
-    { topics: [{ name: 'deleted', partitions: [{ partitionIndex: 0, offset: 4 }] }], timeoutMs: 60_000 },
-  );
-  expect(await find()).toEqual({ count: 2, batches: [] });
+  await deleteBefore(cluster, 'deleted', 4);
+  expect(await find()).toEqual({ count: 2, batches: [], uncertainty: null });
 });
+
+test.each([0, 1, 3, 6])(
+  'a doubt is completed after the deletion of the %i records that it had stored',
+  async (count) => {
+    const topic = `emptied-${count}`;
+    const { cluster, producer } = await producerOfNew(topic, 1);
+    const records = Array.from({ length: 8 }, (_, position) => recordAt(position));
+    for (const record of records.slice(0, 2 + count)) await producer.write([record]);
+    await deleteBefore(cluster, topic, 2 + count);
+    const { producerId, topicMark } = producer;
+    const upload = new Upload((await producerOf(topic)).producer);
+    await upload.resume(
+      [{ topicMark, producerId, partition: 0, sequence: 2, offset: 1, positions: Ranges.between(2, 7) }],
+      (doubt) => findStored(cluster, topic, doubt),
+    );
+    await upload.add(records.slice(2));
+    expect(await upload.settled()).toMatchObject({ failure: null, writtenCount: 6 });
+    expect(await producer.endOffsets([0])).toEqual(new Map([[0, 8]]));
+  },
+);
 
 test('no record of a doubt takes the sequence of one that the input lacks', async () => {
   const topic = 'lacking';
-  const { producerId } = (await producerOfNew(topic, 1)).producer;
-  const doubt = { producerId, partition: 0, sequence: 0, offset: 0, positions: Ranges.between(1, 4) };
+  const { producerId, topicMark } = (await producerOfNew(topic, 1)).producer;
+  const doubt = {
+    topicMark,
+    producerId,
+    partition: 0,
+    sequence: 0,
+    offset: 0,
+    positions: Ranges.between(1, 4),
+  };
   const settle = async (...lists: number[][]) => {
     const { cluster, producer } = await producerOf(topic);
     const upload = new Upload(producer);

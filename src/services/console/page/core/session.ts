@@ -1,7 +1,7 @@
 /** What the page knows about the broker on every screen. */
 import { batch, computed, effect, signal } from '@preact/signals';
-import { commandLine } from '../../../../text/command-line';
 import type { Session } from '../../server/api';
+import { type PyralogCommand, shownCommand } from '../../server/shown-commands';
 import { ApiError, asApiError, call, logoutReason, noticingDelay, token } from './api';
 import { NO_RESPONSE } from './failure';
 import { isVisible, poll } from './poll';
@@ -18,11 +18,11 @@ export const hasSchemas = computed(() => session.value?.hasSchemas ?? false);
 
 /** A `pyralog` command for this cluster. */
 export const commandFor = (
-  command: string,
+  command: PyralogCommand,
   names: readonly string[],
   options: readonly (string | number)[] = [],
 ): string =>
-  commandLine(command, names, [
+  shownCommand(command, names, [
     ...options,
     ...(session.peek()?.[command.startsWith('schema ') ? 'registryConnection' : 'connection'] ?? []),
   ]);

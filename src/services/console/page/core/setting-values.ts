@@ -69,3 +69,11 @@ export function riskOf(name: string, before: string | null, after: string | null
   if (loss === 'delete') return 'Records beyond the retention limits may be deleted for good.';
   return loss === 'compact' ? 'All but the last record of each key may be deleted for good.' : null;
 }
+
+/** The question about the limits of a new topic. Its policy has no records to delete yet, and the broker judges invalid values. */
+export function creationRiskOf(settings: Readonly<Record<string, string>>): string | null {
+  const risks = Object.entries(settings)
+    .filter(([name, value]) => /^\+?\d+$/.test(value) && recordLossOf(name, null, value) === 'limit')
+    .map(([name, value]) => riskOf(name, null, value));
+  return risks.length === 0 ? null : risks.join(' ');
+}

@@ -111,6 +111,13 @@ export function ProduceDialog({ topic: opened, from, mayRead = from !== undefine
     const json = JSON.stringify(request);
     const earlier = doubted?.json === json && { rest: doubted.rest };
     const result = await write({ ...request, ...earlier }, abort, (rest) => setDoubted({ json, rest }));
+    if (result.undecidable) {
+      setDoubted({ json, rest: result.undecidable.including });
+      throw new ApiError(
+        'invalid',
+        `${result.undecidable.reason}, so it is not known whether the record was written. Send writes it, at the risk of a duplicate.`,
+      );
+    }
     if (from === undefined) lastSent.value = { topic, record };
     const [written] = result.records;
     reportChange(`Wrote offset ${written?.offset} to partition ${written?.partition} of ${topic}`, result);

@@ -1,6 +1,6 @@
 /** The part of the Produce dialog that writes the records of a file. */
 import { useState } from 'preact/hooks';
-import type { ExpiredRecords, Questions, Rest } from '../../server/api';
+import type { ExpiredRecords, Questions, Rest, Undecidable } from '../../server/api';
 import { ApiError } from '../core/api';
 import { counted, duration, integer } from '../core/format';
 import { commandFor, refresh } from '../core/session';
@@ -17,14 +17,32 @@ interface Attempt {
   readonly topic: string;
   readonly file: File | undefined;
   readonly rest: Rest;
-  /** Each failure starts again with the choice that writes nothing twice. */
+  /** Each failure starts again with the choice that loses nothing and repeats least. */
   readonly count: number;
+  readonly undecidable?: Undecidable;
+  /** The records that the user has chosen to leave out so far. */
+  readonly skippedCount: number;
 }
 
 const RETRIES: Readonly<Record<string, string>> = {
   rest: 'Only the records that the topic lacks',
+  excluding: 'The rest without the unknown records, which can lose them',
+  including: 'The rest with the unknown records, which can duplicate them',
   all: 'The whole file, which can duplicate records',
 };
+
+const retriesAfter = ({ undecidable }: Attempt): string[] =>
+  undecidable ? ['including', ...(undecidable.excluding ? ['excluding'] : []), 'all'] : ['rest', 'all'];
+
+/** What a choice among `RETRIES` sends. */
+function retryOf(attempt: Attempt | undefined, choice: string): { rest?: Rest; skippedCount: number } {
+  if (attempt === undefined || choice === 'all') return { skippedCount: 0 };
+  const { rest, skippedCount, undecidable } = attempt;
+  return choice === 'excluding'
+    ? { rest: undecidable!.excluding!, skippedCount: skippedCount + undecidable!.count }
+    : { rest, skippedCount };
+}
+
 const REASONS: Readonly<Record<keyof Questions, string>> = {
   expired: 'Retention may delete old records within minutes.',
   misplaced: 'The records of a key could end up in several partitions.',
@@ -112,7 +130,8 @@ export function useUpload(topic: string) {
   };
 
   const submit = async (field: Fields, abort: AbortSignal): Promise<void> => {
-    const rest = field('retry') === 'all' ? undefined : attempt?.rest;
+    const { rest, skippedCount } = retryOf(attempt, field('retry'));
+    const next = { topic, file, skippedCount, count: (lastAttempt?.count ?? 0) + 1 };
     const request = {
       topic,
       lines: await textOf(file, topic),
@@ -121,9 +140,15 @@ export function useUpload(topic: string) {
       ...(questions?.losesSchema && { mayLoseSchema: true }),
       ...(questions?.misplaced && { partitionBy: field('partitionBy') as 'key' | 'input' }),
     };
-    const result = await write(request, abort, (left) =>
-      setAttempt({ topic, file, rest: left, count: (lastAttempt?.count ?? 0) + 1 }),
-    );
+    const result = await write(request, abort, (left) => setAttempt({ ...next, rest: left }));
+    const { undecidable } = result;
+    if (undecidable) {
+      setAttempt({ ...next, rest: undecidable.including, undecidable });
+      throw new ApiError(
+        'invalid',
+        `${undecidable.reason}, so the outcome of ${counted(undecidable.count, 'record')} is unknown. Choose what to send next${undecidable.excluding ? '' : ', or cancel, since nothing else is left'}.`,
+      );
+    }
     if (result.questions) {
       setAsked({ ...questions, ...result.questions, topic });
       const reasons = Object.keys(result.questions).map((question) => REASONS[question as keyof Questions]);
@@ -136,14 +161,16 @@ export function useUpload(topic: string) {
       const { message, rest: left, restCount } = result.failure;
       if (restCount === left.total && left.doubts.length === 0) setAttempt(undefined);
       refresh();
-      const share = `${integer(left.total - restCount)} of ${counted(left.total, 'record')}`;
+      const share = `${integer(left.total - restCount - skippedCount)} of ${counted(left.total, 'record')}`;
       throw new ApiError(
         'invalid',
         `${left.doubts.length > 0 ? 'The broker has confirmed' : 'Wrote'} ${share}. ${message}`,
       );
     }
+    const skipped =
+      skippedCount === 0 ? '' : `, and left out ${integer(skippedCount)} whose outcome is unknown`;
     reportChange(
-      `Wrote ${counted(rest?.total ?? result.count, 'record')} to ${topic}${rest ? ' in all' : ''}`,
+      `Wrote ${counted(rest ? rest.total - skippedCount : result.count, 'record')} to ${topic}${rest ? ' in all' : ''}${skipped}`,
       result,
     );
   };
@@ -176,7 +203,7 @@ export function useUpload(topic: string) {
           key={attempt.count}
           label="Send next"
           name="retry"
-          options={Object.keys(RETRIES)}
+          options={retriesAfter(attempt)}
           textOf={(retry) => RETRIES[retry]!}
         />
       )}

@@ -1,7 +1,9 @@
 /** The ACLs, and why one request is allowed or denied. */
+
 import { useState } from 'preact/hooks';
 import type { Acl } from '../../server/admin-api';
 import type { Calls } from '../../server/api';
+import { shownCommand } from '../../server/shown-commands';
 import { call } from '../core/api';
 import { go, link, parameter } from '../core/router';
 import { useCall } from '../core/use-call';
@@ -87,13 +89,21 @@ function AddDialog({ operations }: { operations: Operations }) {
   );
 }
 
+const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+
 const NO_AUTHORIZER = (
   <Empty icon="access" title="ACLs are off">
     <p>
       Every client may do everything. To restrict clients, start the broker with an authorizer and a super
       user:
     </p>
-    <Command text="pyralog start --override authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer --override super.users=User:admin" />
+    <Command
+      text={shownCommand(
+        'start',
+        [],
+        ['--override', `authorizer.class.name=${AUTHORIZER}`, '--override', 'super.users=User:admin'],
+      )}
+    />
   </Empty>
 );
 

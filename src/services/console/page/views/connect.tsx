@@ -1,4 +1,5 @@
 import type { Overview } from '../../server/api';
+import { shownCommand, shownProgram } from '../../server/shown-commands';
 import { Command } from '../ui/controls';
 import { Facts } from '../ui/layout';
 
@@ -22,7 +23,11 @@ export function Connect({ connect }: { connect: Overview['connect'] }) {
   const listener = connect.listeners.find(({ protocol }) => protocol === 'PLAINTEXT') ?? connect.listeners[0];
   if (listener === undefined) return null;
   const { address, protocol } = listener;
-  const security = `${protocol.endsWith('SSL') ? ' --tls' : ''}${protocol.startsWith('SASL') ? ' --sasl USER' : ''}`;
+  const security = [
+    protocol.endsWith('SSL') ? '--tls' : [],
+    protocol.startsWith('SASL') ? ['--sasl', 'USER'] : [],
+  ].flat();
+  const hello = shownProgram('echo', 'hello');
   return (
     <div class="connect">
       <h3>Point any Kafka client at it</h3>
@@ -30,8 +35,10 @@ export function Connect({ connect }: { connect: Overview['connect'] }) {
         text={`bootstrap.servers=${address}${protocol === 'PLAINTEXT' ? '' : `\nsecurity.protocol=${protocol}`}`}
       />
       <h3>Or send a first record</h3>
-      <Command text={`echo hello | pyralog produce greetings -b ${address}${security}`} />
-      {protocol === 'PLAINTEXT' && <Command text={`echo hello | kcat -P -t greetings -b ${address}`} />}
+      <Command text={`${hello} | ${shownCommand('produce', ['greetings'], ['-b', address, ...security])}`} />
+      {protocol === 'PLAINTEXT' && (
+        <Command text={`${hello} | ${shownProgram('kcat', '-P', '-t', 'greetings', '-b', address)}`} />
+      )}
     </div>
   );
 }

@@ -1,6 +1,6 @@
 import type { GroupDetail, GroupPartition } from '../../server/api';
 import { call } from '../core/api';
-import { duration, integer, NONE, ranges } from '../core/format';
+import { duration, integer, NONE, ranges, sum } from '../core/format';
 import { go, link } from '../core/router';
 import { rateText } from '../core/trend';
 import { useCall } from '../core/use-call';
@@ -13,7 +13,7 @@ import { Await } from '../ui/states';
 import { type Column, Table } from '../ui/table';
 import { shortIds, Timeline } from '../ui/timeline';
 import { ResetDialog } from './group-reset';
-import { GroupState } from './groups';
+import { GroupState, lagText } from './groups';
 
 type Member = GroupDetail['members'][number];
 
@@ -69,11 +69,11 @@ function Partitions({ detail: { partitions, members } }: { detail: GroupDetail }
     { title: 'End', width: offsetWidth, isNumber: true, cell: (row) => row.endOffset ?? NONE },
     {
       title: 'Lag',
-      width: 96 + 8 * Math.max(4, integer(largest).length),
+      width: 96 + 8 * partitions.reduce((max, row) => Math.max(max, lagText(row).length), 4),
       isNumber: true,
-      cell: ({ lag }) => (
+      cell: (row) => (
         <>
-          {integer(lag)} <Bar share={(lag ?? 0) / largest} />
+          {lagText(row)} <Bar share={(row.lag ?? 0) / largest} />
         </>
       ),
     },
@@ -123,6 +123,7 @@ function Details({ detail }: { detail: GroupDetail }) {
   const { group, members, lag, lagMs, isLagPartial, trend, timeline, assignor, epoch, coordinator, type } =
     detail;
   const atLeast = isLagPartial ? '≥ ' : '';
+  const uncommitted = sum(detail.partitions, (row) => row.uncommitted ?? 0);
   const single = lag === null ? [] : [{ atMs: 0, value: lag }];
   return (
     <Scroller label="Group" kind="page two">
@@ -133,7 +134,11 @@ function Details({ detail }: { detail: GroupDetail }) {
             points={trend.length < 2 ? single : trend.map(({ atMs, lag: value }) => ({ atMs, value }))}
             format={(value) => `${atLeast}${integer(value)}`}
             placeholder={
-              lag === null ? 'Unknown: nothing is committed, or a partition has no leader.' : undefined
+              lag !== null
+                ? undefined
+                : uncommitted > 0
+                  ? `${lagText({ lag, uncommitted })}. Without a commit, only the consumer knows where it has begun.`
+                  : 'Unknown: nothing is committed, or a partition has no leader.'
             }
           />
           <Facts

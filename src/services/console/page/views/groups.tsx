@@ -1,5 +1,6 @@
+import { lagRange } from '../../../../text/lag-range';
 import type { Calls, GroupSummary } from '../../server/api';
-import { duration, integer } from '../core/format';
+import { duration, integer, NONE } from '../core/format';
 import { link } from '../core/router';
 import { commandFor } from '../core/session';
 import { useCall } from '../core/use-call';
@@ -17,8 +18,12 @@ export function GroupState({ state }: { state: string }) {
   );
 }
 
-export const lagText = ({ isLagEstimate, lag }: Pick<GroupSummary, 'isLagEstimate' | 'lag'>): string =>
-  `${isLagEstimate && lag !== null ? '≈ ' : ''}${integer(lag)}`;
+export const lagText = ({
+  isLagEstimate,
+  lag,
+  uncommitted = 0,
+}: Pick<GroupSummary, 'lag' | 'uncommitted'> & { isLagEstimate?: boolean }): string =>
+  `${isLagEstimate && lag !== null ? '≈ ' : ''}${lagRange(lag, uncommitted, integer) ?? NONE}`;
 
 export const behindText = ({ lagMs, isLagMsPartial }: GroupSummary): string =>
   `${lagMs && isLagMsPartial ? '≥ ' : ''}${duration(lagMs)}`;
@@ -29,7 +34,8 @@ const COLUMNS: readonly Column<GroupSummary>[] = [
   { title: 'Type', width: 100, isOptional: true, sortBy: (row) => row.type, cell: (row) => row.type },
   { title: 'Topics', isOptional: true, cell: (row) => row.topics.slice(0, 20).join(', ') },
   numberColumn('Members', 96, (row) => row.members),
-  numberColumn('Lag', 120, (row) => row.lag, {
+  numberColumn('Lag', 140, (row) => row.lag, {
+    hint: 'A range if a partition has no committed offset, because only the consumer knows where it has begun',
     cell: (row) => (row.lag ? <b>{lagText(row)}</b> : lagText(row)),
   }),
   numberColumn('Behind', 128, (row) => row.lagMs, {

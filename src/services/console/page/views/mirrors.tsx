@@ -1,4 +1,5 @@
 import type { MirrorSummary } from '../../server/admin-api';
+import { shownCommand } from '../../server/shown-commands';
 import { integer } from '../core/format';
 import { useCall } from '../core/use-call';
 import { Badge, Command } from '../ui/controls';
@@ -50,7 +51,7 @@ export function Mirrors() {
           mirrors.length === 0 ? (
             <Empty icon="mirrors" title="No mirrors">
               <p>A mirror copies the topics and groups of another cluster, with their offsets.</p>
-              <Command text="pyralog mirror --help" />
+              <Command text={shownCommand('mirror', [], ['--help'])} />
             </Empty>
           ) : (
             <Scroller label="Mirrors">

@@ -1,4 +1,5 @@
 import type { SubjectDetail, SubjectSummary } from '../../server/api';
+import { shownCommand } from '../../server/shown-commands';
 import { link, linkHere, parameter, replace } from '../core/router';
 import { commandFor, hasSchemas } from '../core/session';
 import { useCall } from '../core/use-call';
@@ -70,7 +71,7 @@ export function Schemas() {
       ) : (
         <Empty icon="schemas" title="The schema registry is off">
           <p>With it, the console decodes Avro and Protobuf records and compares versions.</p>
-          <Command text="pyralog start --registry-port 8081" />
+          <Command text={shownCommand('start', [], ['--registry-port', 8081])} />
         </Empty>
       )}
     </>

@@ -1,6 +1,8 @@
 /** The test controls: time, faults, snapshots and recordings. */
+
 import { useState } from 'preact/hooks';
 import type { TestState } from '../../server/api';
+import { shownCommand, type Verb } from '../../server/shown-commands';
 import { call } from '../core/api';
 import { counted, dateTime, duration, integer } from '../core/format';
 import { link } from '../core/router';
@@ -23,14 +25,14 @@ import { type Column, Table } from '../ui/table';
 
 type Args = Record<string, unknown>;
 
-async function run(message: string, command: string, args: Args = {}): Promise<void> {
+async function run(message: string, command: Verb<'test'>, args: Args = {}): Promise<void> {
   const response = await call('test', { command, args });
   const warnings = (response.result.warnings ?? []) as string[];
   reportChange([message, ...warnings].join('. '), response);
 }
 
 const onClick =
-  (message: string, command: string, args: Args = {}) =>
+  (message: string, command: Verb<'test'>, args: Args = {}) =>
   () =>
     followChange(run(message, command, args));
 
@@ -270,16 +272,19 @@ function Snapshots() {
   );
 }
 
+const RECORDING_FILE = 'recording.jsonl';
 const RECORDING_DOUBT = 'The recording may have been stopped, and is then lost.';
 
 async function saveRecording(): Promise<void> {
   const response = await call('test', { command: 'recorded', args: {} });
   const lines = response.result.recording as unknown[];
   saveFile(
-    'recording.jsonl',
+    RECORDING_FILE,
     lines.map((line) => `${JSON.stringify(line)}\n`),
   );
-  reportChange(`Saved ${counted(lines.length, 'line')}`, response);
+  reportChange(`Saved ${counted(lines.length, 'line')}`, {
+    command: `${response.command} > ${RECORDING_FILE}`,
+  });
 }
 
 export function Tests() {
@@ -299,7 +304,7 @@ export function Tests() {
             They need Alter on the cluster and a broker without admin.token. Other machines, and a container's
             published port, also need this flag:
           </p>
-          <Command text="pyralog start --test-controls all" />
+          <Command text={shownCommand('start', [], ['--test-controls', 'all'])} />
         </Empty>
       </>
     );
@@ -312,7 +317,7 @@ export function Tests() {
           <p>
             They move the clock, inject faults and restore snapshots. By default they accept only localhost.
           </p>
-          <Command text="pyralog start --test-controls" />
+          <Command text={shownCommand('start', [], ['--test-controls'])} />
         </Empty>
       </>
     );

@@ -1,5 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
 import type { TopicOutline } from '../../server/api';
+import { shownProgram } from '../../server/shown-commands';
 import { go, link, linkHere, parameter, replace } from '../core/router';
 import { commandFor } from '../core/session';
 import { useCall } from '../core/use-call';
@@ -59,7 +60,7 @@ function EmptyTopic({ topic }: { topic: string }) {
         ) : (
           <Empty icon="topics" title="No records yet">
             <p>Records appear here as they arrive.</p>
-            <Command text={`echo hello | ${commandFor('produce', [topic])}`} />
+            <Command text={`${shownProgram('echo', 'hello')} | ${commandFor('produce', [topic])}`} />
           </Empty>
         )
       }

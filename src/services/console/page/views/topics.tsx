@@ -3,7 +3,7 @@ import type { TopicSummary } from '../../server/api';
 import { call } from '../core/api';
 import { atLeast, bytes, counted, integer, sum } from '../core/format';
 import { go, link, parameter } from '../core/router';
-import { parseSettings } from '../core/setting-values';
+import { creationRiskOf, parseSettings } from '../core/setting-values';
 import { useCall } from '../core/use-call';
 import { Badge, ChangeButton, FilterBox, Toggle } from '../ui/controls';
 import { Field, type Fields, FormDialog, openDialog, reportChange } from '../ui/dialog';
@@ -58,7 +58,12 @@ function CreateDialog() {
     go(link(['topics', topic]));
   };
   return (
-    <FormDialog title="Create a topic" action="Create" submit={submit}>
+    <FormDialog
+      title="Create a topic"
+      action="Create"
+      submit={submit}
+      risk={(field) => creationRiskOf(parseSettings(field('configs')))}
+    >
       <Field isRequired label="Name" name="topic" />
       <div class="columns">
         <Field label="Partitions" name="partitions" min={1} placeholder="default" />

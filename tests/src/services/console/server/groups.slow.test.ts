@@ -147,12 +147,17 @@ test.each(['consumer', 'share', 'streams'])(
       lag: null,
       members: [{ memberId: 'a', clientId: 'app' }],
     });
+    if (type === 'consumer') expect(await listed(group)).toMatchObject({ topics: [topic], uncommitted: 1 });
     await api.call('topic/alter', { topic, partitions: 2 });
     await heartbeat(type, group, topic, 'a', epoch);
     await heartbeat(type, group, topic, 'b', 0);
     await heartbeat(type, group, topic, 'b', -1);
     await broker.test.advance('2m');
     await waitUntil('the session to end', async () => (await listed(group)).members === 0);
+    if (type === 'consumer') {
+      expect(await listed(group)).toMatchObject({ topics: [topic], uncommitted: 1 });
+      expect((await api.call('group', { group })).partitions).toMatchObject([{ uncommitted: 1 }, { lag: 0 }]);
+    }
     const messages = (await api.call('group', { group })).timeline.reverse().map(({ message }) => message);
     expect(
       messages.flatMap((message) => / rebalances after epoch \d+: (.*)\.$/.exec(message)?.[1] ?? []),
