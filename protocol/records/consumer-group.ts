@@ -14,6 +14,7 @@ import {
   type ValueOf,
   withDefault,
 } from '../schema';
+import { lastTimeoutSince } from './last-timeout';
 
 /** A consumer group. */
 export const ConsumerGroupMetadataKey = message({
@@ -35,6 +36,7 @@ export const ConsumerGroupMetadataValue = message({
   fields: {
     epoch: int32,
     metadataHash: tagged(0, withDefault(int64, 0)), // of the subscribed topics (KIP-1101)
+    lastTimeout: lastTimeoutSince(0),
   },
 });
 export type ConsumerGroupMetadataValue = ValueOf<typeof ConsumerGroupMetadataValue>;

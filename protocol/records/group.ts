@@ -43,6 +43,7 @@ import {
   namesByType,
   type ValueInput,
 } from './coordinator';
+import { lastTimeoutSince } from './last-timeout';
 import {
   ShareGroupCurrentMemberAssignmentKey,
   ShareGroupCurrentMemberAssignmentValue,
@@ -165,13 +166,14 @@ export const GroupMetadataValue = message({
         assignment: bytes,
       }),
     ),
+    lastTimeout: lastTimeoutSince(4),
   },
 });
 export type GroupMetadataValue = ValueOf<typeof GroupMetadataValue>;
 
 /**
  * Every record of `__consumer_offsets`, by name. Versions are written as Kafka 4.3 does: offsets in the
- * newest one (version 1 if the client set a retention time), classic groups in version 3.
+ * newest one (version 1 if the client set a retention time), classic groups in version 3 (version 4 with `lastTimeout`).
  */
 export const groupRecords = {
   LegacyOffsetCommit: { key: LegacyOffsetCommitKey, value: LegacyOffsetCommitValue },

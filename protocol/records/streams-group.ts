@@ -14,6 +14,7 @@ import {
   type ValueOf,
   withDefault,
 } from '../schema';
+import { lastTimeoutSince } from './last-timeout';
 
 /** A streams group. */
 export const StreamsGroupMetadataKey = message({
@@ -51,6 +52,7 @@ export const StreamsGroupMetadataValue = message({
     ),
     storedDescriptionTopologyEpoch: tagged(2, withDefault(int32, -1)),
     failedDescriptionTopologyEpoch: tagged(3, withDefault(int32, -1)),
+    lastTimeout: lastTimeoutSince(0),
   },
 });
 export type StreamsGroupMetadataValue = ValueOf<typeof StreamsGroupMetadataValue>;

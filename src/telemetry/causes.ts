@@ -32,12 +32,17 @@ export interface Departure {
   /** The step that the member did not take in time. */
   readonly missed: 'heartbeat' | 'join' | 'sync' | 'revocation';
   readonly timeoutMs: number;
+}
+
+/** The departure that has left a group without members. The group's record keeps it, so that it outlasts the coordinator. */
+export interface LastTimeout extends Pick<Departure, 'missed' | 'timeoutMs'> {
+  readonly atMs: number;
   /** A few of those that the group subscribed to. A group that has never committed keeps no other trace of them. */
-  readonly topics?: readonly string[];
+  readonly topics: readonly string[];
 }
 
 /** Completes "The member was removed, because …". */
-export const departureReason = ({ missed, timeoutMs }: Departure): string =>
+export const departureReason = ({ missed, timeoutMs }: Departure | LastTimeout): string =>
   ({
     heartbeat: `its session has ended after ${timeoutMs} ms without a heartbeat`,
     join: `it did not join the rebalance within ${timeoutMs} ms`,

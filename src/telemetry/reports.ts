@@ -7,6 +7,7 @@ import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
 import type { KeptValue } from '../config/kept-values';
 import type { MemoryReport } from '../config/memory-limits';
 import type { IdFloors } from '../host/id-floors';
+import type { LastTimeout } from './causes';
 import type { BrokerEvent, EventKind } from './events';
 import type { Problem, ProblemQuery } from './problem';
 import type { UnfitReason } from './unfit-reasons';
@@ -89,6 +90,8 @@ export interface OutagesReport {
   readonly unreadableTopics: readonly string[];
   /** The value of `explain.silenced.codes`, for the problems that a client finds. */
   readonly silencedCodes: readonly string[];
+  /** What the brokers advertise on all their listeners. Empty for a user who may not describe the cluster. */
+  readonly addresses: readonly { readonly host: string; readonly port: number }[];
 }
 
 /** Tells a client whom it has reached. */
@@ -278,6 +281,8 @@ export interface GroupReport {
   topics: string[];
   /** The partitions that its members subscribe to, but for which it has no offsets. */
   uncommitted?: [topic: string, partitions: number[]][];
+  /** Only if a timeout has removed its last member. */
+  lastTimeout?: LastTimeout;
   /** null: the group has no offsets, or the ends of its partitions are unknown. */
   lag: number | null;
   /** The partitions with lag, largest first. */

@@ -1,6 +1,5 @@
 /** Finds the groups that have lost their last member while records wait for them. */
-import { type Departure, departureReason } from '../../telemetry/causes';
-import type { BrokerEvent } from '../../telemetry/events';
+import { departureReason, type LastTimeout } from '../../telemetry/causes';
 import type { GroupReport } from '../../telemetry/reports';
 import { suggestedCommand } from '../../text/command-line';
 import { committedOffsets } from '../admin/groups';
@@ -15,31 +14,12 @@ const DAY_MS = 24 * 3_600_000;
 const GROUPS_MAX = { timedOut: 100, left: 20 };
 const PARTITIONS_MAX = 10;
 
-type Timeout = Departure & { readonly atMs: number };
-
-/** The newest event of each group. Each kind has a request of its own, so that none displaces another. */
-async function latestByGroup(
-  { cluster }: Check,
-  kind: BrokerEvent['kind'],
-  counts = (_: BrokerEvent) => true,
-) {
-  const { events } = await gatherEvents(cluster, { kinds: [kind], limit: 1_000 });
-  return new Map(
-    events
-      .filter(counts)
-      .map((event) => [event.group, event] as const)
-      .reverse(),
-  );
-}
-
-const hasMembers = ({ cause }: BrokerEvent): boolean => cause?.type === 'generation' && cause.memberCount > 0;
-
 const committedRanges = ({ unread }: GroupReport): LogRange[] =>
   unread.map(([topic, partition, startOffset, endOffset]) => ({ topic, partition, startOffset, endOffset }));
 
 /** A group that has offsets may have skipped the older records of its other partitions on purpose. */
-async function uncommittedRanges({ cluster }: Check, { group, topics }: GroupReport, timeout: Timeout) {
-  const names = [...new Set([...topics, ...(timeout.topics ?? [])])];
+async function uncommittedRanges({ cluster }: Check, { group, topics }: GroupReport, timeout: LastTimeout) {
+  const names = [...new Set([...topics, ...timeout.topics])];
   if (names.length === 0) return [];
   const committed = offsetsByKey(await committedOffsets(cluster, group));
   const partitions = (await cluster.describe(names)).topics
@@ -64,7 +44,7 @@ async function topicWithRecords({ cluster, options }: Check, ranges: readonly Lo
   return null;
 }
 
-async function checkTimedOut(check: Check, report: GroupReport, timeout: Timeout): Promise<void> {
+async function checkTimedOut(check: Check, report: GroupReport, timeout: LastTimeout): Promise<void> {
   const topic =
     (await topicWithRecords(check, committedRanges(report))) ??
     (await topicWithRecords(check, await uncommittedRanges(check, report, timeout)));
@@ -94,25 +74,18 @@ async function checkLeft(check: Check, report: GroupReport): Promise<void> {
 export async function checkStoppedGroups(check: Check): Promise<void> {
   const { emptyGroups, options } = check;
   if (emptyGroups.length === 0) return;
-  const departures = await latestByGroup(check, 'member-left');
-  // A classic group logs a clean departure only as a rebalance. Its generations show whether it has had members since.
-  const rebalances = await latestByGroup(check, 'rebalance');
-  const generations = await latestByGroup(check, 'group-stable', hasMembers);
-  const timedOut: [GroupReport, Timeout][] = [];
-  const left: GroupReport[] = [];
-  for (const report of emptyGroups) {
-    const { atMs = Number.NEGATIVE_INFINITY, cause } = departures.get(report.group) ?? {};
-    const wasLast = atMs > (generations.get(report.group)?.atMs ?? -1);
-    const lastMs = Math.max(atMs, rebalances.get(report.group)?.atMs ?? atMs);
-    // The coordinator of a share group does not have its offsets.
-    if (cause?.type === 'departure' && wasLast && report.type !== 'share')
-      timedOut.push([report, { ...cause, atMs }]);
-    // Most empty groups of an old broker were given up long ago.
-    else if (report.unread.length > 0 && options.nowMs - lastMs <= DAY_MS) left.push(report);
-  }
+  const { events } = await gatherEvents(check.cluster, { kinds: ['rebalance'], limit: 1_000 });
+  // Most empty groups of an old broker were given up long ago.
+  const recent = new Set(
+    events.filter(({ atMs }) => options.nowMs - atMs <= DAY_MS).map(({ group }) => group),
+  );
+  const timedOut = emptyGroups.filter(({ lastTimeout }) => lastTimeout !== undefined);
+  const left = emptyGroups.filter(
+    ({ group, lastTimeout, unread }) => lastTimeout === undefined && unread.length > 0 && recent.has(group),
+  );
   if (timedOut.length > GROUPS_MAX.timedOut)
     check.skipped('Not all groups whose last member timed out were checked, because there are too many.');
-  for (const [report, timeout] of timedOut.slice(0, GROUPS_MAX.timedOut))
-    await checkTimedOut(check, report, timeout);
+  for (const report of timedOut.slice(0, GROUPS_MAX.timedOut))
+    await checkTimedOut(check, report, report.lastTimeout!);
   for (const report of left.slice(0, GROUPS_MAX.left)) await checkLeft(check, report);
 }

@@ -3,6 +3,7 @@
 import type { ErrorCode, GroupRecord, GroupRecordName } from '../../../protocol';
 import type { Retaining } from '../../config/memory-estimate';
 import type { MachineRecord } from '../../replicated/machine';
+import type { LastTimeout } from '../../telemetry/causes';
 import type { GroupContext } from './context';
 import type { CommittedOffset } from './offset-records';
 import type { CommitOffsets, FetchOffsets, GroupType } from './types';
@@ -16,6 +17,8 @@ export interface Group extends Retaining {
   readonly state: string;
   readonly memberCount: number;
   readonly members: ReadonlyMap<string, unknown>;
+  /** null unless a timeout has removed its last member. Share groups do not keep it. */
+  readonly lastTimeout: LastTimeout | null;
 
   /** May this client commit offsets? An accepted commit also shows that the member is alive. */
   admitCommit(context: GroupContext, request: CommitOffsets): ErrorCode;

@@ -23,10 +23,12 @@
  * Kinds whose partitions the broker assigns share `assignors/` (partition assignment) and `modern/` (sessions,
  * settings of one group, and what the group knows of its topics).
  */
+
 import type { ErrorCode } from '../../../protocol';
 import type { MemoryClient } from '../../config/memory-limits';
 import type { MemberName } from '../../host/host';
 import type { RecordsTransaction, RespondWhen, TransactionEnd } from '../../replicated/machine';
+import type { LastTimeout } from '../../telemetry/causes';
 import type { CommittedOffset } from './offset-records';
 
 /** As in ListGroups responses. */
@@ -169,6 +171,7 @@ export interface GroupView {
   readonly type: GroupType;
   readonly state: string;
   readonly memberCount: number;
+  readonly lastTimeout: LastTimeout | null;
   /** Committed offsets by topic and partition. */
   readonly offsets: ReadonlyMap<
     string,

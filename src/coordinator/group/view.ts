@@ -1,3 +1,4 @@
+import type { LastTimeout } from '../../telemetry/causes';
 import type { Group } from './group';
 import type { GroupOffsets, OffsetStore } from './offset-store';
 import type { GroupView } from './types';
@@ -22,6 +23,10 @@ export class LazyView implements GroupView {
 
   isSubscribed(topicName: string): boolean {
     return this.#group.isSubscribed(topicName);
+  }
+
+  get lastTimeout(): LastTimeout | null {
+    return this.#group.lastTimeout;
   }
 
   get subscribedTopics(): Iterable<string> {

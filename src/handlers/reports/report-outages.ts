@@ -58,5 +58,8 @@ export async function reportOutages(context: RequestContext): Promise<OutagesRep
     isRestricted: !seesCluster || unreadable.length > 0,
     unreadableTopics: unreadable.filter((name) => permissions.sees(Operation.describe, Resource.topic, name)),
     silencedCodes: problems.silenced(),
+    addresses: [...(seesCluster ? metadata.image.brokers.values() : [])].flatMap(({ endpoints }) =>
+      endpoints.map(({ host, port }) => ({ host, port })),
+    ),
   };
 }

@@ -149,13 +149,9 @@ function reportEvents(query: EventQuery, context: RequestContext): BrokerEvent[]
     .slice(0, Math.min(limit, EVENTS_MAX));
 }
 
-/** An event about retention, without the settings and the producer that other reports would hide; a departure, without hidden topics. */
+/** An event about retention, without the settings and the producer that other reports would hide. */
 function asSeen(event: BrokerEvent, context: RequestContext): BrokerEvent {
-  const { cause, kind, topic } = event;
-  if (cause?.type === 'departure' && cause.topics !== undefined) {
-    const topics = cause.topics.filter((name) => findVisibleTopic(context, name) !== undefined);
-    return { ...event, cause: { ...cause, topics } };
-  }
+  const { kind, topic } = event;
   if ((kind !== 'retention' && kind !== 'records-deleted') || topic === undefined) return event;
   const { clientId, ...rest } = event;
   const seesClient = seesCluster(context) || context.permissions.sees(Operation.read, Resource.topic, topic);
@@ -280,7 +276,7 @@ function reportGroups(query: { topic?: string }, context: RequestContext): Promi
       reports.at(-1)!.omittedGroups = ++omittedGroups;
       continue;
     }
-    const { groupId: group, memberCount: members, offsets, state, type } = view;
+    const { groupId: group, lastTimeout, memberCount: members, offsets, state, type } = view;
     const topics = [...offsets.keys()].filter(
       (topic) =>
         (query.topic ?? topic) === topic && permissions.sees(Operation.describe, Resource.topic, topic),
@@ -306,6 +302,11 @@ function reportGroups(query: { topic?: string }, context: RequestContext): Promi
       report.uncommitted ??= [];
       report.uncommitted.push([topic, indexes]);
       leftBytes -= REPORTED_OFFSET_BYTES * indexes.length;
+    }
+    if (lastTimeout !== null) {
+      const visible = lastTimeout.topics.filter((topic) => findVisibleTopic(context, topic) !== undefined);
+      report.lastTimeout = { ...lastTimeout, topics: visible };
+      leftBytes -= REPORTED_OFFSET_BYTES * visible.length;
     }
     leftBytes -= REPORTED_GROUP_BYTES + 4 * group.length;
     for (const topic of topics) {

@@ -1,6 +1,7 @@
 import { ErrorCode, encodeGroupRecord } from '../../../../protocol';
 import { assert } from '../../../base/assert';
 import type { MachineRecord } from '../../../replicated/machine';
+import type { LastTimeout } from '../../../telemetry/causes';
 import type { Deadline } from '../../deadlines';
 import type { GroupContext } from '../context';
 import type { Group } from '../group';
@@ -43,6 +44,7 @@ export class ClassicGroup implements Group {
   protocolName: string | null = null;
   generationId = 0;
   leaderId: string | null = null;
+  lastTimeout: LastTimeout | null = null;
   members = NO_MEMBERS as Map<string, ClassicMember>;
   /** Member ids that were assigned but not used yet, each with its timeout; null: none. */
   #pending: Map<string, Deadline> | null = null;
@@ -113,6 +115,7 @@ export class ClassicGroup implements Group {
     if (this.members.size === 0) {
       this.protocolType = protocolType;
       this.members = new Map();
+      this.lastTimeout = null;
     }
     this.leaderId ??= memberId;
     this.members.set(memberId, member);

@@ -2,6 +2,7 @@
 import type { GroupRecord } from '../../../../protocol';
 import { assert } from '../../../base/assert';
 import { nothingToWrite } from '../context';
+import { storedTimeoutOf } from '../departure';
 import type { Group, GroupKind, GroupTable } from '../group';
 import { ClassicGroup } from './group';
 import { ClassicMember, keptBytes } from './member';
@@ -74,6 +75,7 @@ function groupOf(groupId: string, value: GroupMetadata): ClassicGroup {
     group.add(member, value.protocolType);
   }
   group.leaderId = value.leader;
+  group.lastTimeout = storedTimeoutOf(value);
   if (value.members.length > 0) group.state = 'Stable';
   group.learnSubscriptions();
   return group;

@@ -7,7 +7,7 @@ import { logEvent } from '../../../telemetry/events';
 import { counted } from '../../../text/counted';
 import { Deadline } from '../../deadlines';
 import { type GroupContext, nothingToWrite, type Step } from '../context';
-import { departureTopicsOf, logDeparture } from '../departure';
+import { lastTimeoutOf, logDeparture } from '../departure';
 import { type ClassicGroup, joinError, joinedGroup, syncError } from './group';
 import { type ClassicMember, EMPTY_ASSIGNMENT, isAliveWaiting } from './member';
 import { groupRecord } from './records';
@@ -60,9 +60,9 @@ function expireMember(
   const { clientId, memberId } = member;
   const isSession = missed === 'heartbeat';
   const timeoutMs = isSession ? member.sessionTimeoutMs : group.rebalanceTimeoutMs;
-  const topics = departureTopicsOf(context, group);
+  const cause = { type: 'departure', memberId, missed, timeoutMs } as const;
+  group.lastTimeout = lastTimeoutOf(context, group, cause);
   removeMember(context, group, member);
-  const cause = { type: 'departure', memberId, missed, timeoutMs, topics } as const;
   logDeparture(context.logger, isSession ? 'info' : 'debug', { group: group.groupId, clientId }, cause);
 }
 

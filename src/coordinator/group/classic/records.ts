@@ -4,12 +4,14 @@ import type { MachineRecord } from '../../../replicated/machine';
 import type { ClassicGroup } from './group';
 import { EMPTY_ASSIGNMENT, metadataOf } from './member';
 
+const FLEXIBLE_VERSION = 4;
+
 /** A generation with its members and assignments; without `assignments`, their current ones. */
 export function groupRecord(
   group: ClassicGroup,
   assignments: ReadonlyMap<string, Buffer> | null = null,
 ): MachineRecord {
-  const { protocolName } = group;
+  const { lastTimeout, protocolName } = group;
   return encodeGroupRecord(
     'GroupMetadata',
     { group: group.groupId },
@@ -30,7 +32,9 @@ export function groupRecord(
         assignment:
           assignments === null ? member.assignment : (assignments.get(member.memberId) ?? EMPTY_ASSIGNMENT),
       })),
+      lastTimeout,
     },
+    lastTimeout === null ? undefined : FLEXIBLE_VERSION,
   );
 }
 

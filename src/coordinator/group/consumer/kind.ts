@@ -1,6 +1,8 @@
 /** Consumer groups in `__consumer_offsets`. */
+
 import type { GroupRecord } from '../../../../protocol';
 import { assert } from '../../../base/assert';
+import { storedTimeoutOf } from '../departure';
 import type { GroupKind, GroupTable } from '../group';
 import { OWNS_NOTHING } from '../modern/owned';
 import { DATA_REWOUND } from '../modern/rebalance';
@@ -47,6 +49,7 @@ function replay(table: GroupTable, record: GroupRecord): void {
     case 'ConsumerGroupMetadata':
       group.epoch = record.value.epoch;
       group.topicsHash = record.value.metadataHash;
+      group.lastTimeout = storedTimeoutOf(record.value);
       return;
     case 'ConsumerGroupMemberMetadata':
       group.edit(record.key.memberId, profileOf(record.value));

@@ -1,6 +1,7 @@
 /** Removes members from a consumer group, when they leave or are fenced. */
 
 import type { MachineRecord } from '../../../replicated/machine';
+import type { LastTimeout } from '../../../telemetry/causes';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
@@ -21,6 +22,7 @@ export function removeMembers(
   group: ConsumerGroup,
   members: readonly ConsumerMember[],
   cause = `${members.map(({ memberId }) => memberId).join(', ')} left`,
+  lastTimeout: LastTimeout | null = null,
 ): Omit<Change<unknown>, 'response'> {
   const { context } = table;
   const { groupId } = group;
@@ -41,7 +43,7 @@ export function removeMembers(
   }
   const topics = left.flatMap((member) => group.topicNamesOf(member));
   const epoch = group.epoch + 1;
-  records.push(epochRecord(groupId, epoch, hashOfTopics(topics, context.image())));
+  records.push(epochRecord(groupId, epoch, hashOfTopics(topics, context.image()), lastTimeout));
   logRebalance(context, group, cause);
   // No member is left whose heartbeat could trigger a new target assignment.
   if (left.length === 0) records.push(targetEpochRecord(groupId, epoch, 0));

@@ -1,6 +1,7 @@
 /** Records of consumer groups in `__consumer_offsets`, as Kafka writes them. */
 import { encodeGroupRecord, type GroupRecord } from '../../../../protocol';
 import type { MachineRecord } from '../../../replicated/machine';
+import type { LastTimeout } from '../../../telemetry/causes';
 import type { Assignment } from '../assignors/assignment';
 import { keptBytes } from '../classic/member';
 import type { Owned } from '../modern/owned';
@@ -13,8 +14,13 @@ type ValueOf<Name extends GroupRecord['name']> = NonNullable<
 
 const states: readonly MemberState[] = ['stable', 'unrevoked', 'unreleased'];
 
-export function epochRecord(groupId: string, epoch: number, metadataHash: number): MachineRecord {
-  return encodeGroupRecord('ConsumerGroupMetadata', { groupId }, { epoch, metadataHash });
+export function epochRecord(
+  groupId: string,
+  epoch: number,
+  metadataHash: number,
+  lastTimeout: LastTimeout | null = null,
+): MachineRecord {
+  return encodeGroupRecord('ConsumerGroupMetadata', { groupId }, { epoch, metadataHash, lastTimeout });
 }
 
 export function profileRecord(groupId: string, member: ConsumerMember): MachineRecord {

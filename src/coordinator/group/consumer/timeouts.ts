@@ -10,5 +10,6 @@ export const timeouts: Readonly<MemberTimeouts<ConsumerGroup, ConsumerMember>> =
     classic?.sessionTimeoutMs ?? groupSetting(context, groupId, 'consumer.session.timeout.ms'),
   revocationTimeoutMs: ({ classic, rebalanceTimeoutMs, state }) =>
     classic === null && state === 'unrevoked' ? rebalanceTimeoutMs : null,
-  removeMember: (table, group, member, cause) => removeMembers(table, group, [member], cause),
+  removeMember: (table, group, member, cause, lastTimeout) =>
+    removeMembers(table, group, [member], cause, lastTimeout),
 });

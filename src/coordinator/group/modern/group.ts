@@ -1,5 +1,6 @@
 import { ErrorCode } from '../../../../protocol';
 import type { MachineRecord } from '../../../replicated/machine';
+import type { LastTimeout } from '../../../telemetry/causes';
 import type { GroupContext } from '../context';
 import type { Group } from '../group';
 import type { CommittedOffset } from '../offset-records';
@@ -33,6 +34,7 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
   /** The group epoch for which `targets` was computed. */
   assignmentEpoch = FIRST_EPOCH;
   assignedAtMs = 0;
+  lastTimeout: LastTimeout | null = null;
   /** Target assignment by member id. */
   readonly targets = new Map<string, Target>();
   readonly deadlines: MemberDeadlines;
@@ -71,7 +73,7 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
 
   /** Subclasses add their own state, but not the metadata image that all groups share. */
   retained(): readonly unknown[] {
-    return [this.groupId, this.targets, this.deadlines, this.#members, this.#instances];
+    return [this.groupId, this.lastTimeout, this.targets, this.deadlines, this.#members, this.#instances];
   }
 
   /** The static member that currently holds the instance id. */

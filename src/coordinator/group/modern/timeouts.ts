@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../../../protocol';
-import { type Departure, departureReason } from '../../../telemetry/causes';
+import { type Departure, departureReason, type LastTimeout } from '../../../telemetry/causes';
 import { type Change, type GroupContext, nothingToWrite, type Step } from '../context';
-import { departureTopicsOf, logDeparture } from '../departure';
+import { lastTimeoutOf, logDeparture } from '../departure';
 import type { GroupTable } from '../group';
 import type { ModernGroup, ModernMember } from './group';
 
@@ -15,6 +15,7 @@ export interface TimeoutPolicy<Group, Member> {
     group: Group,
     member: Member,
     cause: string,
+    lastTimeout: LastTimeout | null,
   ): Omit<Change<unknown>, 'response'>;
 }
 
@@ -76,12 +77,11 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
   ): Step {
     const member = group.members.get(memberId);
     if (member === undefined || table.groups.get(group.groupId) !== group) return nothingToWrite;
-    const topics = departureTopicsOf(table.context, group);
-    const cause = { type: 'departure', memberId, missed, timeoutMs, topics } as const;
+    const cause = { type: 'departure', memberId, missed, timeoutMs } as const;
     logDeparture(table.context.logger, 'info', { group: group.groupId }, cause);
-    const reason = departureReason(cause);
+    const reason = `${memberId} was removed, because ${departureReason(cause)}`;
     return {
-      ...this.#policy.removeMember(table, group, member, `${memberId} was removed, because ${reason}`),
+      ...this.#policy.removeMember(table, group, member, reason, lastTimeoutOf(table.context, group, cause)),
       settled: (errorCode) => {
         // The write failed, for example on a full disk. Try again after another session timeout.
         if (errorCode !== ErrorCode.NONE && group.members.has(memberId))

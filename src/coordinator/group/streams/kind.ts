@@ -1,6 +1,8 @@
 /** Streams groups in `__consumer_offsets`. */
+
 import type { GroupRecord, GroupRecordName } from '../../../../protocol';
 import { assert } from '../../../base/assert';
+import { storedTimeoutOf } from '../departure';
 import type { GroupKind, GroupTable } from '../group';
 import { DATA_REWOUND } from '../modern/rebalance';
 import { checkEpochs } from '../modern/transitions';
@@ -54,6 +56,7 @@ function replay(table: GroupTable, record: StreamsRecord): void {
   switch (record.name) {
     case 'StreamsGroupMetadata':
       group.stored = epochOf(record.value);
+      group.lastTimeout = storedTimeoutOf(record.value);
       return;
     case 'StreamsGroupTopology':
       group.topology = record.value;

@@ -1,6 +1,7 @@
 /** Removes members from a streams group, when they leave or are fenced. */
 
 import type { MachineRecord } from '../../../replicated/machine';
+import type { LastTimeout } from '../../../telemetry/causes';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
@@ -20,12 +21,13 @@ export function removeMember(
   group: StreamsGroup,
   { memberId }: StreamsMember,
   cause = `${memberId} left`,
+  lastTimeout: LastTimeout | null = null,
 ): Omit<Change<unknown>, 'response'> {
   const { groupId } = group;
   const epoch = group.stored.epoch + 1;
   const records: MachineRecord[] = [
     ...memberTombstones(groupId, memberId),
-    epochRecord(groupId, { ...group.stored, epoch }),
+    epochRecord(groupId, { ...group.stored, epoch }, lastTimeout),
   ];
   logRebalance(context, group, cause);
   // No member is left whose heartbeat could trigger a new target assignment.

@@ -1,6 +1,7 @@
 /** Records of streams groups in `__consumer_offsets`, as Kafka writes them. */
 import { encodeGroupRecord, type GroupRecord } from '../../../../protocol';
 import type { MachineRecord } from '../../../replicated/machine';
+import type { LastTimeout } from '../../../telemetry/causes';
 import type { Assignment } from '../assignors/assignment';
 import type { Owned } from '../modern/owned';
 import type { MemberState } from '../modern/reconciling-group';
@@ -15,7 +16,11 @@ type ValueOf<Name extends GroupRecord['name']> = NonNullable<
 
 const states: readonly MemberState[] = ['stable', 'unrevoked', 'unreleased'];
 
-export function epochRecord(groupId: string, stored: GroupEpoch): MachineRecord {
+export function epochRecord(
+  groupId: string,
+  stored: GroupEpoch,
+  lastTimeout: LastTimeout | null = null,
+): MachineRecord {
   return encodeGroupRecord(
     'StreamsGroupMetadata',
     { groupId },
@@ -26,6 +31,7 @@ export function epochRecord(groupId: string, stored: GroupEpoch): MachineRecord 
       lastAssignmentConfigs: [...stored.assignmentConfigs].map(([key, value]) => ({ key, value })),
       storedDescriptionTopologyEpoch: stored.storedDescriptionEpoch,
       failedDescriptionTopologyEpoch: stored.failedDescriptionEpoch,
+      lastTimeout,
     },
   );
 }

@@ -313,9 +313,11 @@ export class GroupWorld {
       const instance = groupInstanceId === null ? '' : `(${groupInstanceId})`;
       return ` ${this.named(memberId)}${instance}"${assignment}"`;
     });
+    const { lastTimeout } = record.value;
+    const missed = lastTimeout === null ? '' : `, last member missed ${lastTimeout.missed}`;
     return `group ${record.key.group}${version} ${generation} ${protocolType}/${protocol} leader ${
       leader === null ? '-' : this.named(leader)
-    }${all.join('')}${since}`;
+    }${all.join('')}${since}${missed}`;
   }
 }
 

@@ -149,9 +149,10 @@ function textOf(key: Buffer, value: Buffer | null): string {
   if (record.value === null) return `${what(record)} deleted`;
   switch (record.name) {
     case 'StreamsGroupMetadata': {
-      const { epoch, lastAssignmentConfigs, validatedTopologyEpoch } = record.value;
+      const { epoch, lastAssignmentConfigs, lastTimeout, validatedTopologyEpoch } = record.value;
       const configs = (lastAssignmentConfigs ?? []).map(({ key, value }) => ` ${key}=${value}`);
-      return `epoch = ${epoch}, topology ${validatedTopologyEpoch}${configs.join('')}`;
+      const missed = lastTimeout === null ? '' : `, last member missed ${lastTimeout.missed}`;
+      return `epoch = ${epoch}, topology ${validatedTopologyEpoch}${configs.join('')}${missed}`;
     }
     case 'StreamsGroupTopology':
       return `topology = ${record.value.epoch}: ${record.value.subtopologies.length} parts`;
