@@ -16,6 +16,7 @@ export const OWN_CODES: Readonly<Record<string, Readonly<Record<string, string>>
     'connector-paused': 'A user has paused or stopped a connector.',
     'connector-stopped': 'A connector or one of its tasks has failed, or no worker runs it.',
     'connector-topic-differs': 'A topic lacks the settings that its source connector asks for.',
+    'duplicate-server-id': 'Connectors of one MySQL or MariaDB server have the same database.server.id.',
     'schema-history-at-risk':
       "The topic of Debezium's schema history is compacted, or limited in time or size.",
     'schema-history-lost': "Debezium's schema history is missing or incomplete.",

@@ -2,6 +2,7 @@
  * What each known class of source connector can do, according to its source code. Advice that deletes a position or a
  * topic must rest on this table, because the same step repairs one connector and loses the changes of another.
  */
+import type { SourcePosition } from './connect-state';
 
 type Config = Readonly<Record<string, string | null>>;
 
@@ -16,6 +17,8 @@ export interface SourceClass {
   snapshotGap(config: Config): string | null;
   /** It cannot restart without its whole schema history. */
   readonly needsHistory: boolean;
+  /** It connects as a replica, and its database admits only one for each `database.server.id`. */
+  readonly isReplica?: boolean;
 }
 
 /** With any other `snapshot.mode`, Debezium may skip to the end of the database's log instead of reading the rows. */
@@ -44,9 +47,13 @@ function filterGap(config: Config, filters: readonly string[]): string | null {
     : `With ${filter}, it reads only a part of its source again. Remove that setting first.`;
 }
 
-const debezium = (name: string, { needsHistory = false, keepsLog = true }): SourceClass => ({
+const debezium = (
+  name: string,
+  { needsHistory = false, keepsLog = true, isReplica = false },
+): SourceClass => ({
   className: `io.debezium.connector.${name}Connector`,
   needsHistory,
+  isReplica,
   replays(config) {
     const mode = snapshotModeOf(config);
     const adapter = settingOf(config, 'database.connection.adapter').toLowerCase();
@@ -81,8 +88,8 @@ const MONGODB: SourceClass = {
 
 const SOURCE_CLASSES: readonly SourceClass[] = [
   POSTGRES,
-  debezium('mysql.MySql', { needsHistory: true }),
-  debezium('mariadb.MariaDb', { needsHistory: true }),
+  debezium('mysql.MySql', { needsHistory: true, isReplica: true }),
+  debezium('mariadb.MariaDb', { needsHistory: true, isReplica: true }),
   debezium('sqlserver.SqlServer', { needsHistory: true }),
   debezium('oracle.Oracle', { needsHistory: true }),
   debezium('mongodb.MongoDb', {}),
@@ -133,6 +140,10 @@ export const readsOutbox = (config: Config): boolean =>
   transformsOf(config).some((type) => /EventRouter$|DecodeLogicalDecodingMessageContent$/.test(type)) ||
   /outbox/i.test(includeListOf(config)?.value ?? settingOf(config, 'collection'));
 
+/** Whether its list names one table and no pattern. An outbox may otherwise share its connector with other tables. */
+export const capturesOneTable = (config: Config): boolean =>
+  /^\w+(?:\\?\.\w+)+$/.test(includeListOf(config)?.value ?? '');
+
 /** Why deleting the connector's position could lose changes; null if its snapshot is known to read everything. */
 export function snapshotRefusalOf(config: Config): string | null {
   if (readsOutbox(config))
@@ -155,14 +166,38 @@ export function recoveryOf(config: Config): Recovery {
   return isDebezium(config) ? 'snapshot' : 'unknown';
 }
 
-/** The topic of its schema history, or null. A copied setting has no effect on a class that keeps no history. */
-export function historyTopicOf(config: Config | null): { key: string; topic: string } | null {
+/** Debezium and MongoDB's connector mark a position within their first snapshot, and then start again from the present. */
+const IN_SNAPSHOT = /"(?:snapshot|initsync|copy)":"?(?:true|INITIAL)\b/;
+const SNAPSHOT_ENDED = /"(?:snapshot_completed|last_snapshot_record)":true/;
+
+/** Whether the connector would read on from these positions. Debezium ignores those that it saved under another prefix. */
+export function continuesFrom(config: Config, positions: readonly SourcePosition[]): boolean {
+  const prefix = settingOf(config, 'topic.prefix');
+  const isNamed = isDebezium(config) && prefix !== '' && !prefix.includes('${');
+  const own = positions.filter(
+    ({ partition }) => !isNamed || partition.includes(`:${JSON.stringify(prefix)}`),
+  );
+  return (
+    own.length > 0 && own.every(({ offset }) => !IN_SNAPSHOT.test(offset) || SNAPSHOT_ENDED.test(offset))
+  );
+}
+
+/** The topic of its schema history and that cluster's bootstrap servers, or null. A copied setting has no effect on a class that keeps no history. */
+export function historyTopicOf(
+  config: Config | null,
+): { key: string; topic: string; servers: string } | null {
   if (config === null || sourceClassOf(config)?.needsHistory === false) return null;
   // The second prefix is that of Debezium 1.
   for (const prefix of ['schema.history.internal', 'database.history']) {
     const key = `${prefix}.kafka.topic`;
     if (settingOf(config, key) !== '' && /^$|\.Kafka\w+History$/.test(settingOf(config, prefix)))
-      return { key, topic: settingOf(config, key) };
+      return {
+        key,
+        topic: settingOf(config, key),
+        servers:
+          settingOf(config, `${prefix}.producer.bootstrap.servers`) ||
+          settingOf(config, `${prefix}.kafka.bootstrap.servers`),
+      };
   }
   return null;
 }

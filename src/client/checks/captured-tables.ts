@@ -8,7 +8,7 @@ import { heartbeatTopicOf, tableOfTopic, writesChangesTo } from '../cdc/connecto
 import { fieldsOf, parseOrNull, textOf } from '../cdc/json-fields';
 import { historyTopicOf, includeListOf, isDebezium, readsOutbox, routesRecords } from '../cdc/source-classes';
 import type { Check } from './check';
-import { historyLogOf } from './schema-history';
+import { historyLogOf, isHistoryHere } from './schema-history';
 
 const READ = { fetchBytes: 512 * 1024, sizeBytesMax: 4 * 1024 * 1024 };
 const LIST_LENGTH_MAX = 32_768;
@@ -35,8 +35,10 @@ function entriesOf(list: string): Entry[] {
 
 /** The tables that the connector has seen in its database; null if that is unknown. */
 async function tablesInHistory(check: Check, { config }: Connector): Promise<string[] | null> {
-  const topic = historyTopicOf(config)?.topic;
-  if (topic === undefined || check.options.mayRead?.(topic) === false) return null;
+  const history = historyTopicOf(config);
+  if (history === null || !isHistoryHere(check, history.servers)) return null;
+  const { topic } = history;
+  if (check.options.mayRead?.(topic) === false) return null;
   const log = await historyLogOf(check, topic);
   if (log === undefined || log.startOffset > 0) return null;
   const tables = new Set<string>();

@@ -53,6 +53,7 @@ export async function checkCluster(cluster: Cluster, ofCaller: CheckOptions): Pr
   const check: Check = {
     cluster,
     options,
+    addresses: [...cluster.bootstrap, ...(await cluster.describe([])).brokers, ...(outages?.addresses ?? [])],
     groups: groups.filter(({ members }) => members > 0),
     emptyGroups: groups.filter(({ group, members }) => members === 0 && !stuck.has(group)),
     found(finding) {

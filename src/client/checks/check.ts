@@ -3,6 +3,7 @@ import type { Problem } from '../../telemetry/problem';
 import type { GroupReport } from '../../telemetry/reports';
 import type { ConnectOptions } from '../cdc/connectors';
 import type { Cluster } from '../cluster';
+import type { Address } from '../connection';
 
 export interface CheckOptions extends ConnectOptions {
   readonly nowMs: number;
@@ -19,6 +20,8 @@ export type Finding = Pick<Problem, 'code' | 'severity' | 'subject' | 'cause' | 
 export interface Check {
   readonly cluster: Cluster;
   readonly options: CheckOptions;
+  /** Those at which this cluster is known to respond, on any listener. */
+  readonly addresses: readonly Address[];
   /** Those that have members. */
   readonly groups: readonly GroupReport[];
   /** Without those whose consumer fails on a record, because it leaves its group between its attempts. */

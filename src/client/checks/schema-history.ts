@@ -1,6 +1,8 @@
 /** Finds the schema histories of Debezium that are incomplete, or will be. The connector notices only at its next start. */
 import { ErrorCode } from '../../../protocol';
+import { canonicalHost } from '../../base/loopback';
 import { remedyWith } from '../../telemetry/problem';
+import { parseKafkaAddress } from '../../text/address';
 import { visibleName } from '../../text/printable';
 import { availableOffsets, type LogRange, logRanges } from '../admin/offsets';
 import type { Connector } from '../cdc/connect-state';
@@ -23,6 +25,21 @@ const TOPIC_NAME = /^[\w.-]{1,249}$/;
 /** A new topic needs no deletion, and works whatever is left of the old one. */
 export const historyRemedyOf = ({ config }: Connector): string =>
   `In the connector's file, give ${historyTopicOf(config)?.key ?? 'schema.history.internal.kafka.topic'} a new name, set snapshot.mode=recovery, and apply it with pyralog connector apply. When the task runs, set snapshot.mode back. That is safe only if no table's schema has changed since the connector's position. Otherwise take a new snapshot, as docs/operate/cdc-restore.md describes.`;
+
+/**
+ * The history has bootstrap servers of its own. With any others than this cluster's, a topic of its name may be missing
+ * here, or be an old copy. They are never dialled, because any client may have written the settings.
+ */
+export function isHistoryHere({ addresses }: Check, servers: string): boolean {
+  // The connector does not start without that setting.
+  if (servers === '') return true;
+  return servers.split(',').some((text) => {
+    const server = parseKafkaAddress(text.trim(), null);
+    return addresses.some(
+      ({ host, port }) => port === server?.port && canonicalHost(host) === canonicalHost(server.host),
+    );
+  });
+}
 
 /** Debezium uses only this partition. */
 export const historyLogOf = async ({ cluster }: Check, topic: string): Promise<LogRange | undefined> =>
@@ -101,6 +118,11 @@ async function checkHistory(check: Check, connector: Connector, topic: string): 
 export async function checkSchemaHistories(check: Check, connectors: readonly Connector[]): Promise<void> {
   for (const connector of connectors) {
     const history = connector.kind === 'source' ? historyTopicOf(connector.config) : null;
-    if (history !== null) await checkHistory(check, connector, history.topic);
+    if (history === null) continue;
+    if (isHistoryHere(check, history.servers)) await checkHistory(check, connector, history.topic);
+    else
+      check.skipped(
+        `The schema history of connector ${visibleName(connector.name)} was not checked, because it may be on another cluster. If it is on this one, add an address that a broker advertises to its bootstrap servers, ${visibleName(history.servers)}.`,
+      );
   }
 }

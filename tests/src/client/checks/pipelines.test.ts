@@ -86,6 +86,61 @@ test.each([
   ]);
 });
 
+test.each([
+  ['other:9092', 'missing'],
+  ['other:9092', 'old copy'],
+  [`\${env:HISTORY}`, 'missing'],
+])('a schema history at %s is not judged by a %s topic on this cluster', async (servers, kind) => {
+  const settings = {
+    ...MYSQL,
+    'schema.history.internal.kafka.bootstrap.servers': servers,
+    'table.include.list': 'db.stock,db.new',
+  };
+  await startSource(settings, [HEARTBEAT, 'shop.db.Stock']);
+  if (kind === 'old copy') {
+    await create('history', FOREVER);
+    await put('history', 'k', SNAPSHOT);
+  }
+  expect(await check()).toMatchObject({
+    problems: [],
+    unchecked: [expect.stringContaining('may be on another cluster')],
+  });
+});
+
+test("a schema history is checked if one of its bootstrap servers is a broker's address", async () => {
+  const { host, port } = (await simulated.cluster.until(simulated.contextOf().cluster.describe([])))
+    .brokers[0]!;
+  const servers = `other:9092, PLAINTEXT://${host.toUpperCase()}:${port}`;
+  await startSource({ ...MYSQL, 'schema.history.internal.kafka.bootstrap.servers': servers }, [
+    'shop.db.Stock',
+  ]);
+  expect(await check()).toMatchObject({ found: ['warning schema-history-lost'], unchecked: [] });
+});
+
+test.each([
+  [{}, 'RUNNING', true],
+  [
+    { 'connector.class': 'MariaDb', 'database.hostname': '127.0.0.1', 'database.port': '3306' },
+    'RUNNING',
+    true,
+  ],
+  [{ 'database.server.id': '2' }, 'RUNNING', false],
+  [{ 'database.port': '3307' }, 'RUNNING', false],
+  [{ 'database.hostname': 'other' }, 'RUNNING', false],
+  [{ 'snapshot.mode': 'initial_only' }, 'RUNNING', false],
+  [POSTGRES, 'RUNNING', false],
+  [{}, 'STOPPED', false],
+])('a second connector with %j that is %s shares a server id: %s', async (own, state, isShared) => {
+  const settings = { ...MYSQL, 'database.hostname': 'localhost', 'database.server.id': '1' };
+  await startSource(settings, []);
+  await put('configs', 'connector-d', { properties: { ...settings, ...own } });
+  await put('status', 'status-connector-d', { state, worker_id: 'w' });
+  const found = (await check()).problems.filter(({ code }) => code === 'duplicate-server-id');
+  expect(found).toMatchObject(
+    isShared ? [{ subject: { name: 'd' }, cause: expect.stringContaining('as connector c') }] : [],
+  );
+});
+
 test('a connector that has written nothing needs no history yet, and a hidden history is not approved', async () => {
   await startSource(MYSQL, []);
   expect(await check()).toMatchObject({ found: [], unchecked: [] });
@@ -195,6 +250,28 @@ describe('the last member of a group times out', () => {
     const record = { key: null, value: Buffer.from('late'), timestamp: Math.floor(nowMs) };
     await simulated.cluster.until(producer.start().then(() => producer.write([record])));
     expect((await check()).found).toEqual(['warning group-timed-out']);
+  });
+
+  test.each([
+    ['consumer', () => crash({ 't-0': 0, 't-1': 0 })],
+    [
+      'classic',
+      async () => {
+        await run('create', 't', '[[1]]');
+        await put('t', 'k', {});
+        await run('commit', 'g', '{"t-0":0}');
+        await run('worker', 'g', 'w');
+        for (const seconds of ['35', '35']) await run('wait', seconds);
+      },
+    ],
+  ])('a %s group keeps that through a restart of its coordinator', async (_, timeOut) => {
+    await timeOut();
+    const before = (await check()).problems.map(({ cause }) => cause);
+    simulated.cluster.crash(1);
+    await simulated.cluster.start();
+    await run('wait', '5');
+    expect((await check()).problems.map(({ cause }) => cause)).toEqual(before);
+    expect(before).toEqual([expect.stringContaining('without a heartbeat')]);
   });
 
   test('a later member that leaves in order makes it a note', async () => {
