@@ -26,7 +26,7 @@ function reasonOf(error: Error): string {
 /** @param problems  Of the broker, if the registry runs in one. */
 export const logRejections =
   (logger: EventLogger, { address, agent, principal }: SchemaClient, problems?: ProblemLog): OnRejected =>
-  (subject, error, hasNewVersion) => {
+  (subject, error, hasAccepted) => {
     const client = `${principal} at ${address}${agent ? ` (${agent.slice(0, AGENT_LENGTH_MAX)})` : ''}`;
     const topic = topicOfSubject(subject);
     const reason = reasonOf(error).slice(0, DETAILS_LENGTH_MAX);
@@ -58,6 +58,6 @@ export const logRejections =
       ).remedy,
       audience: 'readers',
       isLogged: true,
-      isOver: hasNewVersion,
+      isOver: hasAccepted,
     });
   };

@@ -41,6 +41,8 @@ const REGISTER_ATTEMPTS_MAX = 100;
 /** After this time a registration starts no further attempt, nor its first if it has waited for others so long. */
 const REGISTER_TIMEOUT_MS = 10_000;
 
+/** Beyond these, a rejection ends only with a new version of its subject, or with time. */
+const REJECTED_SUBJECTS_MAX = 200;
 const REJECTIONS: readonly number[] = [
   RegistryErrorCode.INCOMPATIBLE_SCHEMA,
   RegistryErrorCode.INVALID_SCHEMA,
@@ -69,6 +71,8 @@ export class Registry implements Schemas {
   readonly #parsing = new Map<StoredSchema, Promise<LoadedSchema | RegistryError>>();
   /** By subject: the end of the last registration that is waiting or running. */
   readonly #queues = new Map<string, Promise<unknown>>();
+  /** The subjects whose last registration was rejected, oldest first. */
+  readonly #rejections = new Map<string, { isOver: boolean }>();
 
   constructor({ store, settings, runOnWorker, runTask, loader, nowMs, cacheBytes }: RegistryOptions) {
     this.cacheBytes = cacheBytes;
@@ -143,11 +147,17 @@ export class Registry implements Schemas {
     return this.registerAs(subject, input, options);
   }
 
-  /** A method of its own, so that the function does not keep the rejected schema in memory. */
-  #newVersionCheck(subject: string): () => boolean {
+  /**
+   * A method of its own, so that the function does not keep the rejected schema in memory. A repair need not add a version:
+   * the client may go back to a known schema. A new version may also come through another broker.
+   */
+  #acceptanceCheck(subject: string): () => boolean {
+    const rejection = this.#rejections.getOrInsert(subject, { isOver: false });
+    if (this.#rejections.size > REJECTED_SUBJECTS_MAX)
+      this.#rejections.delete(this.#rejections.keys().next().value!);
     const latest = (): number => this.state.latest(subject)?.version ?? 0;
     const before = latest();
-    return () => latest() > before;
+    return () => rejection.isOver || latest() > before;
   }
 
   /** As `register`, for a caller that has caught up. */
@@ -159,13 +169,17 @@ export class Registry implements Schemas {
     const run = () =>
       this.#register(subject, input, options, deadlineMs).catch((error: unknown) => {
         if (error instanceof RegistryError && REJECTIONS.includes(error.errorCode))
-          options.onRejected?.(subject, error, this.#newVersionCheck(subject));
+          options.onRejected?.(subject, error, this.#acceptanceCheck(subject));
         throw error;
       });
     const registration = this.#queues.get(subject)?.then(run, run) ?? run();
     this.#queues.set(subject, registration);
     try {
-      return await registration;
+      const version = await registration;
+      const rejection = this.#rejections.get(subject);
+      if (rejection !== undefined) rejection.isOver = true;
+      this.#rejections.delete(subject);
+      return version;
     } finally {
       if (this.#queues.get(subject) === registration) this.#queues.delete(subject);
     }

@@ -16,8 +16,8 @@ export interface SchemaInput {
   readonly version?: number | undefined;
 }
 
-/** @param hasNewVersion  Whether the subject has accepted a schema since. */
-export type OnRejected = (subject: string, error: Error, hasNewVersion?: () => boolean) => void;
+/** @param hasAccepted  Whether the subject has accepted a schema since. */
+export type OnRejected = (subject: string, error: Error, hasAccepted?: () => boolean) => void;
 
 export interface RegisterOptions {
   /** Default: the subject's config. */

@@ -57,6 +57,22 @@ test('a rejected request of the HTTP API is a problem until the same request suc
   expect(await listed()).toMatchObject(NOTHING);
 });
 
+test.each([
+  ['its client goes back to the known schema', 'string', []],
+  ['its subject begins again', 'int', ['', '?permanent=true']],
+])('a rejected schema is a problem until %s', async (_, type, deletions) => {
+  const route = 'registry POST /apis/registry/v2/groups/default/artifacts?ifExists=RETURN_OR_UPDATE';
+  const headers = { 'x-registry-artifactid': `${type}-value`, 'x-registry-artifacttype': 'AVRO' };
+  const register = async (own: string) =>
+    (await send(route, { type: 'record', name: 'Value', fields: [{ name: 'a', type: own }] }, headers))
+      .status;
+  expect([await register('string'), await register('int')]).toEqual([200, 409]);
+  expect((await listed()).problems).toMatchObject([{ code: 'schema-rejected' }]);
+  for (const query of deletions) await send(`registry DELETE /subjects/${type}-value${query}`);
+  expect(await register(type)).toBe(200);
+  expect(await listed()).toMatchObject(NOTHING);
+});
+
 test("an invalid schema in Apicurio's API is one problem", async () => {
   const headers = { 'x-registry-artifactid': 'dash-value', 'x-registry-artifacttype': 'AVRO' };
   const schema = { type: 'record', name: 'Value', namespace: 'my-db', fields: [] };
