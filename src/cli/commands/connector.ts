@@ -18,7 +18,13 @@ import {
   update,
 } from '../../client/cdc/connector-control';
 import { parseConnector, withStoredSecrets } from '../../client/cdc/connector-settings';
-import { waitForState, watchStates } from '../../client/cdc/connector-wait';
+import {
+  evidenceText,
+  type Goal,
+  waitForState,
+  watchPositions,
+  watchStates,
+} from '../../client/cdc/connector-wait';
 import { readConnect } from '../../client/cdc/connectors';
 import { SNAPSHOT_CAUTION } from '../../text/cautions';
 import { decodeText } from '../../text/encoding';
@@ -42,7 +48,8 @@ const withName = <T>(command: Argv<T>) =>
 const withWait = <T>(command: Argv<T>) =>
   command.option('wait', {
     type: 'boolean',
-    describe: 'End when the tasks run, or fail with their cause; waits up to two minutes',
+    describe:
+      'End when the connector works, and say what shows it, or fail with the cause; waits up to two minutes',
   });
 
 const withNameAndWait = <T>(command: Argv<T>) => withWait(withName(command));
@@ -100,7 +107,7 @@ export function connectorCommand(command: Argv): Argv {
       'snapshot <name>',
       'Make a source connector read its whole source again',
       (own) =>
-        withName(own)
+        withNameAndWait(own)
           .option('yes', { type: 'boolean', describe: 'Confirm that every row is repeated' })
           .option('accept-loss', {
             type: 'boolean',
@@ -173,6 +180,22 @@ async function describe(session: Session, { name }: Named): Promise<unknown> {
 const report = (session: Session, connector: string, action: string, text: string): Promise<unknown> =>
   session.show({ connector, action }, () => session.line(text));
 
+/** Like `report`, once the connector has reached its state. */
+async function reportAfterWait(
+  session: Session,
+  connect: Connect,
+  { name, ...goal }: Omit<Goal, 'watchPositions'> & { readonly name: string },
+  action: string,
+  lines: readonly string[],
+): Promise<unknown> {
+  const evidence = await waitForState(connect, name, {
+    ...goal,
+    watchPositions: () => watchPositions(session.cluster, name),
+  });
+  const shown = (goal.state ?? 'RUNNING') === 'RUNNING' ? [...lines, evidenceText(name, evidence)] : lines;
+  return session.show({ connector: name, action, evidence }, () => session.line(shown.join('\n')));
+}
+
 /** Such a connector would never reach the state that `--wait` waits for. */
 async function refuseIfHalted(connect: Connect, name: string): Promise<void> {
   const state = (await statusOf(connect, name))?.connector?.state;
@@ -201,7 +224,10 @@ async function apply(
   });
   if (stored === null) {
     await create(connect, { ...file, settings });
-    if (argv.wait) await waitForState(connect, name, { state: file.initialState });
+    if (argv.wait)
+      return reportAfterWait(session, connect, { name, state: file.initialState }, 'create', [
+        `${name} created`,
+      ]);
     return report(session, name, 'create', `${name} created`);
   }
   if (file.initialState !== undefined) tell(`${visible(name)} exists, so initial_state does not apply\n`);
@@ -210,7 +236,7 @@ async function apply(
   const isChanged = !isDeepStrictEqual({ ...withStoredSecrets(settings, stored), name }, { ...stored, name });
   const newStates = argv.wait && isChanged ? await watchStates(session.cluster, name) : undefined;
   await update(connect, name, settings, stored);
-  if (argv.wait) await waitForState(connect, name, { newStates });
+  if (argv.wait) return reportAfterWait(session, connect, { name, newStates }, 'update', [`${name} updated`]);
   return report(session, name, 'update', `${name} updated`);
 }
 
@@ -223,8 +249,8 @@ const controlWith =
     if (awaitsRestart) await refuseIfHalted(connect, name);
     const newStates = awaitsRestart ? await watchStates(session.cluster, name) : undefined;
     await control(connect, name, action);
-    if (wait) await waitForState(connect, name, { newStates });
-    return report(session, name, action, wait ? `${name} is running` : `Connect will ${action} ${name}`);
+    if (wait) return reportAfterWait(session, connect, { name, newStates }, action, []);
+    return report(session, name, action, `Connect will ${action} ${name}`);
   };
 
 async function deleteConnector(session: Session, argv: Named): Promise<unknown> {
@@ -256,6 +282,11 @@ async function snapshot(session: Session, argv: Named): Promise<unknown> {
     return report(session, name, 'snapshot', `${name} would ${outcome}`);
   }
   if (!argv.yes) throw new ArgumentError('Nothing was changed. To take the snapshot, add --yes');
+  const newStates = argv.wait ? await watchStates(session.cluster, name) : undefined;
   await snapshotAgain(connect, name, options);
+  if (argv.wait)
+    return reportAfterWait(session, connect, { name, newStates }, 'snapshot', [
+      `${name} has started again without its position; a snapshot may still be in progress`,
+    ]);
   return report(session, name, 'snapshot', `${name} will ${outcome}`);
 }

@@ -221,7 +221,7 @@ async function hasRecordsSince(
 }
 
 /** 0 if the source is not known to send heartbeats, and null if it stops after its snapshot. */
-export const heartbeatIntervalMsOf = ({ config }: Connector): number | null =>
+export const heartbeatIntervalMsOf = ({ config }: Pick<Connector, 'config'>): number | null =>
   config?.['snapshot.mode']?.toLowerCase() === 'initial_only'
     ? null
     : Math.max(0, Number(config?.['heartbeat.interval.ms']) || 0);

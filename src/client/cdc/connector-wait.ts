@@ -1,42 +1,79 @@
 /** Waits until a change of a connector has taken effect. Connect responds before it has carried a change out. */
-import { availableOffsets, logRanges, partitionKey } from '../admin/offsets';
+import { partitionKey } from '../admin/offsets';
 import type { Cluster } from '../cluster';
 import { type Connect, ConnectError, invalid, pause } from './connect-api';
-import { type ConnectorStatus, LatestValues, rootCauseOf, statusesIn } from './connect-state';
-import { findConnectTopics, readRanges } from './connect-topics';
+import {
+  type ConnectorStatus,
+  kindOf,
+  LatestValues,
+  positionsIn,
+  rootCauseOf,
+  type Settings,
+  statusesIn,
+} from './connect-state';
+import { findConnectTopics, type KnownRoles, type Role, readRanges } from './connect-topics';
 import { statusOf, storedSettingsOf, type TaskStatus } from './connector-control';
+import { heartbeatIntervalMsOf } from './connector-flow';
 import { withoutNulls } from './connector-settings';
 import { maskerOf } from './secrets';
+import { retriesSilently } from './source-classes';
 
 const POLL_MS = 250;
 const WAIT_MS_MAX = 120_000;
 /**
- * A result counts once it has lasted this long. Debezium reports a task as running before its first query, which fails if
- * a grant is missing. And a task that was just starting with the old settings may fail before it is replaced.
+ * A failure counts once it has lasted this long, because a task that was just starting with the old settings may fail
+ * before it is replaced. Records count only from then on, because a task may deliver a few before the one that stops it.
  */
 const STEADY_MS = 5_000;
+/** A task that has failed stays RUNNING for up to 30 s while it stops. */
+const REPORTED_MS = 40_000;
+/** With rarer heartbeats, the first one may miss the wait. Without exactly-once, Connect saves positions once a minute. */
+const HEARTBEAT_MS_MAX = 30_000;
 const READ = { fetchBytes: 512 * 1024, sizeBytesMax: 16 * 1024 * 1024 };
+
+/** Resolves with a function that reads what Connect has since committed to its topics of that role. */
+async function watchTopics(cluster: Cluster, role: Role) {
+  const known: KnownRoles = new Map();
+  // A topic is recognized by its records, so one that is empty now is found later.
+  const findLogs = async () => {
+    const existing = (await cluster.describe(null)).topics.filter(
+      (one) => one.errorCode === 0 && !one.isInternal,
+    );
+    const { topics } = await findConnectTopics(cluster, existing, true, { known });
+    return topics.flatMap((topic) => (topic.role === role ? topic.logs : []));
+  };
+  const starts = new Map((await findLogs()).map((log) => [partitionKey(log), log.endOffset]));
+  return {
+    isFound: starts.size > 0,
+    async read(): Promise<LatestValues> {
+      const ranges = (await findLogs()).map((log) => ({
+        ...log,
+        startOffset: starts.get(partitionKey(log)) ?? log.startOffset,
+      }));
+      const values = new LatestValues(READ.sizeBytesMax);
+      await readRanges(cluster, ranges, READ, (record) => values.add(record));
+      return values;
+    },
+  };
+}
 
 /** Resolves with the states that Connect has recorded since the watch began. */
 export type NewStates = () => Promise<ConnectorStatus | undefined>;
 
 /** The REST API shows the state from before a restart just like the one after it. Only the status topic tells them apart. */
 export async function watchStates(cluster: Cluster, name: string): Promise<NewStates> {
-  const existing = (await cluster.describe(null)).topics.filter(
-    (one) => one.errorCode === 0 && !one.isInternal,
-  );
-  const { topics } = await findConnectTopics(cluster, existing, true, { known: new Map() });
-  const before = topics.flatMap(({ logs, role }) => (role === 'status' ? logs : []));
-  if (before.length === 0)
-    throw invalid("Nothing was changed. Waiting needs to read Connect's status topic.");
-  const starts = new Map(before.map((log) => [partitionKey(log), log.endOffset]));
-  return async () => {
-    const logs = await logRanges(cluster, before, availableOffsets);
-    const ranges = logs.map((log) => ({ ...log, startOffset: starts.get(partitionKey(log))! }));
-    const values = new LatestValues(READ.sizeBytesMax);
-    await readRanges(cluster, ranges, READ, (record) => values.add(record));
-    return statusesIn(values).get(name);
-  };
+  const { isFound, read } = await watchTopics(cluster, 'status');
+  if (!isFound) throw invalid("Nothing was changed. Waiting needs to read Connect's status topic.");
+  return async () => statusesIn(await read()).get(name);
+}
+
+/** Resolves with whether the source has saved a position since the watch began. */
+export type HasSaved = () => Promise<boolean>;
+
+/** Connect saves a position, also an unchanged one, only after the broker has accepted a record or heartbeat of the source. */
+export async function watchPositions(cluster: Cluster, name: string): Promise<HasSaved> {
+  const { read } = await watchTopics(cluster, 'offsets');
+  return async () => positionsIn(await read()).has(name);
 }
 
 export interface Goal {
@@ -44,7 +81,16 @@ export interface Goal {
   readonly state?: string | undefined;
   /** For a change that restarts the connector and its tasks, whose earlier states then do not count. */
   readonly newStates?: NewStates | undefined;
+  watchPositions(): Promise<HasSaved>;
 }
+
+/** `delivery`: a source has saved a position while it ran. `state`: only what Connect reports was checked. */
+export type Evidence = 'delivery' | 'state';
+
+export const evidenceText = (name: string, evidence: Evidence): string =>
+  evidence === 'delivery'
+    ? `${name} is running, and has delivered records or heartbeats`
+    : `Connect has reported ${name} as running for ${REPORTED_MS / 1000} s. Whether it delivers records was not checked`;
 
 /** The connector and its tasks. `state` is null while it is still that from before the change. */
 async function partsOf(connect: Connect, name: string, newStates: NewStates | undefined) {
@@ -68,32 +114,44 @@ async function partsOf(connect: Connect, name: string, newStates: NewStates | un
   ];
 }
 
+function sendsHeartbeats(config: Settings): boolean {
+  const intervalMs = heartbeatIntervalMsOf({ config }) ?? 0;
+  return retriesSilently(config) && intervalMs > 0 && intervalMs <= HEARTBEAT_MS_MAX;
+}
+
 /** @throws ConnectError  with the cause if the connector or a task fails, or if it does not reach the state in time. */
-export async function waitForState(
-  connect: Connect,
-  name: string,
-  { newStates, state: wanted = 'RUNNING' }: Goal,
-): Promise<void> {
+export async function waitForState(connect: Connect, name: string, goal: Goal): Promise<Evidence> {
+  const { newStates, state: wanted = 'RUNNING' } = goal;
   const endMs = performance.now() + WAIT_MS_MAX;
   let [result, sinceMs] = ['pending', 0];
+  let hasSaved: HasSaved | undefined;
+  // A worker may not know a new connector at once.
+  let stored: Settings | undefined;
+  const settings = async () => (stored ??= withoutNulls(await storedSettingsOf(connect, name)));
   for (; ; await pause(POLL_MS)) {
+    const isDelivering = await hasSaved?.();
     const parts = await partsOf(connect, name, newStates);
     const failed = parts.find(({ state }) => state === 'FAILED');
     const other = parts.find(({ state }) => state !== wanted);
     const isReached = other === undefined && parts.length > (wanted === 'RUNNING' ? 1 : 0);
-    if (isReached && wanted !== 'RUNNING') return;
+    if (isReached && wanted !== 'RUNNING') return 'state';
     const current = isReached ? 'running' : failed === undefined ? 'pending' : 'failed';
     const nowMs = performance.now();
-    if (current !== result) [result, sinceMs] = [current, nowMs];
-    if (nowMs < endMs && (result === 'pending' || nowMs - sinceMs < STEADY_MS)) continue;
-    if (isReached) return;
-    if (failed !== undefined) {
-      const mask = maskerOf(withoutNulls(await storedSettingsOf(connect, name)));
-      const cause = failed.trace ? `: ${rootCauseOf(mask(failed.trace))}` : '';
+    if (current !== result) [result, sinceMs, hasSaved] = [current, nowMs, undefined];
+    const isSteady = nowMs - sinceMs >= STEADY_MS;
+    if (isReached && isSteady) {
+      if (isDelivering) return 'delivery';
+      if (nowMs - sinceMs >= REPORTED_MS && !sendsHeartbeats(await settings())) return 'state';
+      if (kindOf(await settings()) === 'source') hasSaved ??= await goal.watchPositions();
+    }
+    if (failed !== undefined && (isSteady || nowMs >= endMs)) {
+      const cause = failed.trace ? `: ${rootCauseOf(maskerOf(await settings())(failed.trace))}` : '';
       throw new ConnectError('conflict', `${failed.label} has failed${cause}`);
     }
-    const what =
-      other === undefined
+    if (nowMs < endMs) continue;
+    const what = isReached
+      ? `Connect reports ${name} as running, but no record or heartbeat of it was seen`
+      : other === undefined
         ? `${name} has no tasks`
         : `${other.label} is ${other.state ?? 'not yet restarted'}`;
     throw new ConnectError(

@@ -4,14 +4,19 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type Connect, requestConnect } from '../../../../src/client/cdc/connect-api';
 import type { ConnectorStatus } from '../../../../src/client/cdc/connect-state';
-import { waitForState } from '../../../../src/client/cdc/connector-wait';
+import { type Goal, waitForState } from '../../../../src/client/cdc/connector-wait';
 
 let connect: Connect;
 let respond: (second: number) => readonly [status: number, body: object];
 let requestCount: number;
+let settings: object;
+/** The seconds in which the source saves a position. */
+let savedAt: number[];
 
 const server = createServer(({ url }, response) => {
-  const [code, body] = url!.endsWith('/config') ? [200, { password: 's3cret' }] : respond(requestCount++);
+  const [code, body] = url!.endsWith('/config')
+    ? [200, { password: 's3cret', ...settings }]
+    : respond(requestCount++);
   response.writeHead(code).end(JSON.stringify(body));
 });
 
@@ -29,6 +34,17 @@ const recorded = (state: string): ConnectorStatus => ({
   topics: new Set(),
 });
 
+const HEARTBEATS = { 'connector.class': 'Postgres', 'heartbeat.interval.ms': '10000' };
+
+const wait = (goal: Partial<Goal> = {}) =>
+  waitForState(connect, 'c', {
+    ...goal,
+    async watchPositions() {
+      const start = requestCount;
+      return async () => savedAt.some((second) => start < second && second <= requestCount);
+    },
+  });
+
 beforeAll(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   connect = { urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`], session: {} };
@@ -40,7 +56,7 @@ beforeAll(async () => {
     .mockImplementation(((done: () => void, ms: number) => original(done, ms === 250 ? 0 : ms)) as never);
 });
 beforeEach(() => {
-  requestCount = 0;
+  [requestCount, settings, savedAt] = [0, {}, []];
 });
 afterAll(async () => {
   jest.restoreAllMocks();
@@ -63,14 +79,32 @@ test.each([
 
 test('a new connector has no status, then no tasks, and then runs', async () => {
   respond = (second) => (second < 2 ? [404, {}] : second < 10 ? status() : status('RUNNING'));
-  await waitForState(connect, 'c', {});
-  expect(requestCount).toBe(16);
+  expect([await wait(), requestCount]).toEqual(['state', 51]);
 });
 
 test('a failure that a new task replaces at once does not count', async () => {
   respond = (second) => status(second < 3 ? 'FAILED' : 'RUNNING');
-  await waitForState(connect, 'c', {});
-  expect(requestCount).toBe(9);
+  expect([await wait(), requestCount]).toEqual(['state', 44]);
+});
+
+test.each([
+  ['delivers', HEARTBEATS, [10], 200, 'delivery', 11],
+  ['saves its position only after a minute', HEARTBEATS, [60], 200, 'delivery', 61],
+  ['delivers without heartbeats', {}, [20], 200, 'delivery', 21],
+  ['is idle without heartbeats', {}, [], 200, 'state', 41],
+  ['has rare heartbeats', { ...HEARTBEATS, 'heartbeat.interval.ms': '300000' }, [], 200, 'state', 41],
+  ['ends after its snapshot', { ...HEARTBEATS, 'snapshot.mode': 'initial_only' }, [2], 200, 'state', 41],
+  ['is a sink', { topics: 't' }, [10], 200, 'state', 41],
+  ['keeps retrying its start', HEARTBEATS, [], 200, 'no record or heartbeat of it was seen after 120 s', 120],
+  ['is reported as failed 30 s after its last record', HEARTBEATS, [2], 32, 'Task 0 of c has failed', 38],
+  ['is reported as failed late, without heartbeats', {}, [], 32, 'Task 0 of c has failed', 38],
+])('a connector that %s', async (_, own, seconds, failedAt, result, count) => {
+  [settings, savedAt] = [own, seconds];
+  respond = (second) => status(second < failedAt ? 'RUNNING' : 'FAILED');
+  expect([await wait().catch((error: Error) => error.message), requestCount]).toEqual([
+    expect.stringContaining(result),
+    count,
+  ]);
 });
 
 test.each([
@@ -82,19 +116,17 @@ test.each([
   ['never starts', () => 'UNASSIGNED', /Task 1 of c is UNASSIGNED after 120 s/],
 ])('the wait fails if a task %s', async (_, stateAt, message) => {
   respond = (second) => status('RUNNING', stateAt(second));
-  await expect(waitForState(connect, 'c', {})).rejects.toThrow(message);
+  await expect(wait()).rejects.toThrow(message);
 });
 
 test.each([
-  ['FAILED', 'RUNNING', undefined],
+  ['FAILED', 'RUNNING', 'state'],
   ['RUNNING', 'FAILED', 'Task 0 of c has failed: Denied: [hidden]'],
   ['FAILED', 'FAILED', 'Task 0 of c has failed: Denied: [hidden]'],
 ])('a task that was %s before a slow restart, and is %s after it', async (before, after, expected) => {
   respond = (second) => status(second < 22 ? before : after);
   const newStates = async () =>
     requestCount < 10 ? undefined : recorded(requestCount < 22 ? 'RESTARTING' : after);
-  expect(await waitForState(connect, 'c', { newStates }).catch((error: Error) => error.message)).toBe(
-    expected,
-  );
+  expect(await wait({ newStates }).catch((error: Error) => error.message)).toBe(expected);
   expect(requestCount).toBeGreaterThan(22);
 });
