@@ -17,6 +17,10 @@ export class Copy {
     else this.#rows.set(key, rowText(Object.values(typeof after === 'string' ? JSON.parse(after) : after)));
   }
 
+  forgetRows(): void {
+    this.#rows.clear();
+  }
+
   async startConsumer(bootstrap: string, topics: readonly string[]): Promise<void> {
     const kafka = new Kafka({ brokers: [bootstrap], logLevel: logLevel.NOTHING, connectionTimeout: 20_000 });
     this.#consumer = kafka.consumer({ groupId: 'copy', allowAutoTopicCreation: false });

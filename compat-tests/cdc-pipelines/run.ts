@@ -11,7 +11,16 @@ import { Copy } from './copy';
 import { ENGINE } from './engine';
 import { Site } from './site';
 import { type Source, startMongoDb, startMySql, startPostgres } from './sources';
-import { BEFORE_RESTORE, REPAIRS, REPLAY, SLOT_AHEAD, type Steps } from './steps';
+import {
+  BEFORE_RESTORE,
+  LARGE_ROW,
+  REPAIRS,
+  REPLAY,
+  SHARED_SERVER_ID,
+  SLOT_AHEAD,
+  SLOT_AHEAD_WITH_TABLE,
+  type Steps,
+} from './steps';
 
 const STEP_TIMEOUT_MS = 600_000;
 
@@ -53,17 +62,26 @@ const suiteOf = <S extends Source>(
 
 runSuites(
   [
+    suiteOf('postgres-mixed', ['pg_virtualenv', 'psql'], () => startPostgres(true), 'postgres', {
+      ...BEFORE_RESTORE,
+      ...SLOT_AHEAD_WITH_TABLE,
+      ...LARGE_ROW,
+    }),
+    suiteOf('mariadb', ['mariadb'], () => startMySql('mariadb'), 'mariadb', {
+      ...BEFORE_RESTORE,
+      ...REPLAY,
+      ...SHARED_SERVER_ID,
+    }),
     suiteOf('mysql', ['micromamba'], () => startMySql('mysql'), 'mysql', {
       ...BEFORE_RESTORE,
       ...REPLAY,
       ...REPAIRS,
     }),
-    suiteOf('mariadb', ['mariadb'], () => startMySql('mariadb'), 'mariadb', { ...BEFORE_RESTORE, ...REPLAY }),
     suiteOf('mongodb', ['micromamba'], () => fetchJars('connect-mongodb').then(startMongoDb), 'mongodb', {
       ...BEFORE_RESTORE,
       ...REPLAY,
     }),
-    suiteOf('postgres-outbox', ['pg_virtualenv', 'psql'], startPostgres, 'postgres', {
+    suiteOf('postgres-outbox', ['pg_virtualenv', 'psql'], () => startPostgres(false), 'postgres', {
       ...BEFORE_RESTORE,
       ...SLOT_AHEAD,
     }),

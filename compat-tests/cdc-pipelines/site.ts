@@ -101,9 +101,13 @@ export class Site {
     return stdout;
   }
 
-  apply(name: string, settings: Config): Promise<string> {
-    writeFileSync(join(this.folder, `${name}.json`), this.localized(JSON.stringify(settings)));
-    return this.shellOk(`pyralog connector apply ${name}.json --name ${name} --wait`);
+  save(file: string, settings: Config): void {
+    writeFileSync(join(this.folder, file), this.localized(JSON.stringify(settings)));
+  }
+
+  apply(name: string, settings: Config, options = '--wait'): Promise<string> {
+    this.save(`${name}.json`, settings);
+    return this.shellOk(`pyralog connector apply ${name}.json --name ${name} ${options}`);
   }
 
   /** Resolves with the text of `explain --check` once it has the exit code and matches. */

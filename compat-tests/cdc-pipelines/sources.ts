@@ -19,6 +19,8 @@ export interface Content {
 export interface Source {
   /** By name: `shop` captures a table, and `events` an outbox. */
   readonly connectors: Readonly<Record<string, Config>>;
+  /** Only if the names of the connectors do not tell them. */
+  readonly topics?: readonly string[];
   readonly environment: Config;
   /** Inserts, updates and deletes rows, and writes events. */
   write(): Promise<void>;
@@ -101,17 +103,34 @@ export async function startMySql(dialect: 'mysql' | 'mariadb'): Promise<SqlSourc
   };
 }
 
-/** Only an outbox, because the tutorial itself covers a table. */
-export async function startPostgres(): Promise<SqlSource> {
+/** The router then gets only the changes of the outbox. */
+const WITH_TABLE: Config = {
+  'topic.prefix': 'shop',
+  'table.include.list': 'public.outbox,shop.stock',
+  'publication.autocreate.mode': 'filtered',
+  predicates: 'outbox',
+  'predicates.outbox.type': 'org.apache.kafka.connect.transforms.predicates.TopicNameMatches',
+  'predicates.outbox.pattern': 'shop.public.outbox',
+  'transforms.outbox.predicate': 'outbox',
+};
+
+/** One connector for an outbox, and perhaps a table. The tutorial itself covers a table alone. */
+export async function startPostgres(hasTable: boolean): Promise<SqlSource> {
   const database = await Postgres.start();
+  const run = (statements: string) => database.run(`SET search_path = public, shop; ${statements}`);
+  const application = await sqlApplication(run, (output) => cellsOf(output, '|'), hasTable);
+  await run('CREATE SCHEMA shop; ALTER TABLE stock SET SCHEMA shop');
   const ofTutorial: Config = JSON.parse(readFileSync('docs/examples/debezium/connector.json', 'utf8'));
   return {
-    ...(await sqlApplication(
-      (statements) => database.run(statements),
-      (output) => cellsOf(output, '|'),
-      false,
-    )),
-    connectors: { events: { ...ofTutorial, ...settingsOf('outbox-connector', 'outbox-postgres') } },
+    ...application,
+    ...(hasTable && { topics: [TABLE_TOPIC, EVENT_TOPIC] }),
+    connectors: {
+      events: {
+        ...ofTutorial,
+        ...settingsOf('outbox-connector', 'outbox-postgres'),
+        ...(hasTable && WITH_TABLE),
+      },
+    },
     environment: Object.fromEntries(
       Object.entries(database.address).map(([key, value]) => [`PG${key.toUpperCase()}`, value]),
     ),

@@ -15,13 +15,18 @@ export type Steps<S extends Source = Source> = Readonly<
   Record<string, (pipeline: Pipeline<S>) => Promise<unknown>>
 >;
 
-const topicsOf = ({ connectors }: Source): string[] =>
-  Object.keys(connectors).map((name) => (name === 'shop' ? TABLE_TOPIC : EVENT_TOPIC));
+const topicsOf = ({ connectors, topics }: Source): readonly string[] =>
+  topics ?? Object.keys(connectors).map((name) => (name === 'shop' ? TABLE_TOPIC : EVENT_TOPIC));
 
 const untilTopic = (site: Site, topic: string) =>
   waitUntil(topic, async () => (await site.shell(`pyralog topic describe ${topic}`)).code === 0, WAIT);
 
-const untilHealthy = (site: Site) => site.untilExplained(0, /^No problems/);
+const untilPrinted = (site: Site, line: string, pattern: RegExp) =>
+  waitUntil(`${pattern} from ${line}`, async () => pattern.test((await site.shell(line)).stdout), WAIT);
+
+/** For a pipeline that has just delivered: anything that `explain` still reports would be a false alarm. */
+const expectHealthy = async (site: Site) =>
+  assert.match(await site.shellOk('pyralog explain --check'), /^No problems/);
 
 async function writeAndCompare({ copy, source }: Pipeline): Promise<void> {
   await source.write();
@@ -81,7 +86,7 @@ export const REPLAY: Steps = {
     assert.equal(await countOf(`${TABLE_TOPIC} --table`), rows.length);
     if (events.length > 0)
       assert.equal(await countOf(`${EVENT_TOPIC} -e --isolation read_committed`), events.length);
-    await untilHealthy(site);
+    await expectHealthy(site);
   },
 };
 
@@ -93,7 +98,85 @@ export const SLOT_AHEAD: Steps = {
     await writeAndCompare(pipeline);
     await site.apply('events', source.connectors.events!);
     await writeAndCompare(pipeline);
-    await untilHealthy(site);
+    await expectHealthy(site);
+  },
+};
+
+export const SLOT_AHEAD_WITH_TABLE: Steps<SqlSource> = {
+  async 'after a restore, the printed steps repair the table, and neither lose nor repeat an event'(
+    pipeline,
+  ) {
+    const { copy, site, source } = pipeline;
+    const advice = await restore(pipeline);
+    const printed = (verb: string) => new RegExp(`pyralog connector ${verb} .*`).exec(advice)![0];
+    const [, key, value] = /Take no snapshot.* Set (\S+)=(\w+)/.exec(advice)!;
+    const settings = { ...source.connectors.events, [key!]: value! };
+    await site.apply('events', settings);
+    await copy.stopConsumer();
+    await site.shellOk(printed('stop'));
+    await untilPrinted(site, 'pyralog connector list', /STOPPED +0/);
+    await site.shellOk(`pyralog topic delete ${TABLE_TOPIC}`);
+    await source.write();
+    // A snapshot of the outbox would repeat this event.
+    await source.run(`INSERT INTO orders VALUES (-1, 'kept');
+      INSERT INTO outbox (id, aggregatetype, aggregateid, payload) VALUES ('kept', 'order', '0', '{"id": -1, "product": "kept"}')`);
+    const own = [...advice.slice(advice.indexOf('3. Copy')).matchAll(/([\w.]+)=(\w+)/g)];
+    site.save('rows.json', {
+      ...settings,
+      // So that the snapshot saves positions on its way.
+      'max.batch.size': '20',
+      ...Object.fromEntries(own.map((one) => [one[1], one[2]!.replace('TABLES', 'shop.stock')])),
+    });
+    await site.shellOk(printed('apply'));
+    const unfinished = /a position, and no longer (\S+) in it/.exec(advice)![1];
+    await untilPrinted(site, printed('describe'), new RegExp(`^Position (?!.*${unfinished})`, 'm'));
+    await source.write();
+    await site.shellOk(printed('delete'));
+    const positions = await site.shellOk('pyralog consume connect-offsets -e --isolation read_committed');
+    assert.ok(positions.includes(unfinished!), 'No position has shown that the snapshot was unfinished');
+    copy.forgetRows();
+    await copy.startConsumer(site.bootstrap, topicsOf(source));
+    await writeAndCompare(pipeline);
+    const events = await site.shellOk(`pyralog consume ${EVENT_TOPIC} -e --isolation read_committed`);
+    const lines = events.trim().split('\n');
+    assert.deepEqual(lines, [...new Set(lines)]);
+    assert.equal((await source.run('SELECT slot_name FROM pg_replication_slots')).trim(), 'events');
+    await expectHealthy(site);
+  },
+};
+
+export const LARGE_ROW: Steps<SqlSource> = {
+  async 'a restart fails on a row that is too large, although Connect reports that late'(pipeline) {
+    const { site, source } = pipeline;
+    await source.run(
+      "ALTER TABLE stock ALTER note TYPE text; INSERT INTO stock VALUES (-1, 1, repeat('x', 1500000)); DELETE FROM stock WHERE id = -1",
+    );
+    await site.untilExplained(1, /RecordTooLargeException/);
+    await assert.rejects(site.shellOk('pyralog connector restart events --wait'), /RecordTooLargeException/);
+    await site.apply(
+      'events',
+      { ...source.connectors.events, 'producer.override.max.request.size': '3000000' },
+      '',
+    );
+    await site.untilExplained(1, /max.message.bytes=\d/);
+    await assert.rejects(site.shellOk('pyralog connector restart events --wait'), /RecordTooLargeException/);
+    await site.shellOk(`pyralog topic alter ${TABLE_TOPIC} --set max.message.bytes=3000000`);
+    assert.match(await site.shellOk('pyralog connector restart events --wait'), /has delivered/);
+    await writeAndCompare(pipeline);
+    await expectHealthy(site);
+  },
+};
+
+export const SHARED_SERVER_ID: Steps = {
+  async 'a shared server id is named, and repaired as explain says'(pipeline) {
+    const { site, source } = pipeline;
+    const { events, shop } = source.connectors;
+    await site.apply('shop', { ...shop, 'database.server.id': events!['database.server.id']! }, '');
+    await site.untilExplained(1, /same database.server.id as connector events/);
+    await site.apply('shop', shop!);
+    await site.shellOk('pyralog connector restart events --wait');
+    await writeAndCompare(pipeline);
+    await expectHealthy(site);
   },
 };
 
@@ -108,11 +191,7 @@ export const REPAIRS: Steps<SqlSource> = {
   async 'an outbox whose log was purged goes on with later events, as the manual says'(pipeline) {
     const { site, source } = pipeline;
     await site.shellOk('pyralog connector stop events');
-    await waitUntil(
-      'the stop',
-      async () => /STOPPED +0/.test(await site.shellOk('pyralog connector list')),
-      WAIT,
-    );
+    await untilPrinted(site, 'pyralog connector list', /STOPPED +0/);
     await source.run(
       "INSERT INTO outbox (id, aggregatetype, aggregateid, payload) VALUES ('lost', 'order', '0', '{}'); DELETE FROM outbox",
     );
@@ -127,20 +206,25 @@ export const REPAIRS: Steps<SqlSource> = {
       /no longer available on the server/,
     );
     await site.untilExplained(1, /Neither a restart nor a snapshot brings them back/);
-    const heartbeats = () => site.shellOk('pyralog consume __debezium-heartbeat.events -e | wc -l');
-    const before = await heartbeats();
-    await site.shellOk('pyralog connector snapshot events --yes --accept-loss');
-    await waitUntil('a new heartbeat', async () => (await heartbeats()) !== before, WAIT);
+    assert.match(
+      await site.shellOk('pyralog connector snapshot events --yes --accept-loss --wait'),
+      /has delivered/,
+    );
     await writeAndCompare(pipeline);
+    await expectHealthy(site);
   },
   async 'the printed command repairs a history that would expire'({ site }) {
     await site.shellOk('pyralog topic alter shop-history --set retention.ms=604800000');
     const text = await site.untilExplained(1, /shop-history, has retention.ms=604800000/);
     await site.shellOk(/Fix: Run: (.*)/.exec(text)![1]!);
-    await untilHealthy(site);
+    await expectHealthy(site);
   },
   async 'a mistyped table is named'({ site, source }) {
-    await site.apply('shop', { ...source.connectors.shop, 'table.include.list': 'shop.stock,shop.ordres' });
+    await site.apply(
+      'shop',
+      { ...source.connectors.shop, 'table.include.list': 'shop.stock,shop.ordres' },
+      '',
+    );
     await site.untilExplained(1, /has shop.ordres, but the connector has seen no such table/);
     await site.apply('shop', source.connectors.shop!);
   },
@@ -155,7 +239,7 @@ export const REPAIRS: Steps<SqlSource> = {
     await site.apply('shop', { ...renamed, 'snapshot.mode': 'recovery' });
     await site.apply('shop', renamed);
     await writeAndCompare(pipeline);
-    await untilHealthy(site);
+    await expectHealthy(site);
     await site.shellOk('pyralog topic delete shop-history-2');
     await source.run('CREATE TABLE other (id int PRIMARY KEY)');
     await site.untilExplained(1, /shop-history-2, does not begin with a snapshot/);
