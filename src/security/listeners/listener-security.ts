@@ -6,7 +6,7 @@ import { peerListenersOf, requiredListenersOf } from '../../config/quorum';
 import type { Host, Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
 import {
-  anyLogin,
+  chooseLogin,
   type LinkLogins,
   type LoginAttempt,
   linkLogins,
@@ -83,7 +83,7 @@ export class ListenerSecurity {
   loginFor(listener: ListenerConfig): LoginAttempt {
     const { byListener } = this.logins;
     if (!byListener.has(listener.name)) {
-      const found = anyLogin(listener, this.#options);
+      const found = chooseLogin('other', listener, this.#options);
       byListener.set(listener.name, found);
       found.login?.start?.();
     }

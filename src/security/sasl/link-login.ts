@@ -51,17 +51,95 @@ export interface LinkLogins {
   readonly byListener: Map<string, LoginAttempt>;
 }
 
+interface Choice {
+  /** The mechanisms that are tried, in this order, if the configured one has no credentials. */
+  fallbacks(config: BrokerConfig, listenerName: string): readonly string[];
+  /** Whether the broker refuses to start without credentials. */
+  isRequired(config: BrokerConfig): boolean;
+}
+
+/** How the credentials for a listener are chosen, by the listener's purpose. */
+const CHOICES = {
+  /** The listener of `ClusterConfig.links`. */
+  links: { fallbacks: () => [], isRequired: expectsPeers },
+  /** An inter-broker listener that is better protected than that one, so that links move to it. */
+  stronger: { fallbacks: () => [], isRequired: (config) => expectsPeers(config) && !canStayWeak(config) },
+  /** The inter-broker listener of a broker that accepts all its links there. */
+  brokerOnly: { fallbacks: () => [], isRequired: ({ cluster }) => !cluster?.isDiallable },
+  /** Any other. While a cluster moves between two listeners, the configured mechanism fits only one of them. */
+  other: { fallbacks: enabledMechanisms, isRequired: () => false },
+} satisfies Record<string, Choice>;
+
+/** A single broker starts without credentials. A controller without clients exists for other brokers. */
+function expectsPeers({ cluster, listeners }: BrokerConfig): boolean {
+  return !isAlone(cluster) || listeners.length === 0;
+}
+
+/** Whether links work without the stronger listener, and records lose no encryption by that. */
+function canStayWeak(config: BrokerConfig): boolean {
+  const { interBroker, isDiallable, links } = config.cluster!;
+  const isEncrypted = ({ securityProtocol }: Listener): boolean => securityProtocol.endsWith('SSL');
+  return isDiallable && (isEncrypted(links) || !isEncrypted(interBroker!.listener));
+}
+
+function enabledMechanisms(config: BrokerConfig, listenerName: string): readonly string[] {
+  return listElements(listenerValue(config, listenerName, 'sasl.enabled.mechanisms') ?? '');
+}
+
+/** @throws RefusedSettingError */
+export function chooseLogin(
+  purpose: keyof typeof CHOICES,
+  listener: Listener,
+  options: Options,
+): LoginAttempt {
+  const { fallbacks, isRequired }: Choice = CHOICES[purpose];
+  const configured = attempt(listener, options);
+  if (configured.problem === null) return configured;
+  for (const mechanism of fallbacks(options.config, listener.name)) {
+    const other = attempt(listener, options, mechanism);
+    if (other.problem === null) return other;
+  }
+  if (isRequired(options.config)) throw configured.problem;
+  return configured;
+}
+
 /** @throws RefusedSettingError */
 export function linkLogins(options: Options): LinkLogins {
   const { cluster, interBrokerListenerName } = options.config;
-  const [links, interBroker] = [linkLogin(options), interBrokerLogin(options)];
-  const byListener = new Map(cluster?.extraPeerListeners.map((one) => [one.name, anyLogin(one, options)]));
-  const own =
-    interBroker ??
-    (cluster !== null && hasOwnLinkSettings(cluster) ? brokerOnlyLogin(cluster, options) : null);
+  if (cluster === null) return { links: null, interBroker: null, byListener: new Map() };
+  const links = chooseLogin('links', cluster.links, options).login;
+  const interBroker = strongerLogin(cluster, options);
+  const byListener = new Map(
+    cluster.extraPeerListeners.map((listener) => [listener.name, chooseLogin('other', listener, options)]),
+  );
+  const own = interBroker ?? brokerOnlyLogin(cluster, options);
   if (own !== null) byListener.set(interBrokerListenerName, own);
-  if (cluster !== null) warnOfWeakerListeners(cluster, options);
+  warnOfWeakerListeners(cluster, options);
   return { links, interBroker, byListener };
+}
+
+/** null: links do not move to the inter-broker listener. */
+function strongerLogin({ interBroker, links }: ClusterConfig, options: Options): LoginAttempt | null {
+  if (!interBroker?.isStronger) return null;
+  const { config, logger } = options;
+  const { isSelected, listener } = interBroker;
+  const found = isSelected ? chooseLogin('stronger', listener, options) : null;
+  if (found !== null && (found.problem === null || !canStayWeak(config))) return found;
+  const [weak, strong] = [links, listener].map((one) => `${one.name} (${one.securityProtocol})`);
+  const remedy = found?.problem?.message ?? `set inter.broker.listener.name=${listener.name} to change that`;
+  if (expectsPeers(config))
+    logger.warn(`Records between brokers travel over ${weak} instead of ${strong}: ${remedy}`);
+  return null;
+}
+
+function brokerOnlyLogin(cluster: ClusterConfig, options: Options): LoginAttempt | null {
+  if (!hasOwnLinkSettings(cluster)) return null;
+  const { interBroker, links } = cluster;
+  if (interBroker !== null) return chooseLogin('brokerOnly', interBroker.listener, options);
+  options.logger.warn(
+    `Listener ${options.config.interBrokerListenerName} carries links between brokers without TLS or a login, although ${links.name} has ${links.securityProtocol}: whoever can read that traffic can act as a broker`,
+  );
+  return null;
 }
 
 /** An operator may believe that only the first controller listener accepts links. */
@@ -78,73 +156,6 @@ function warnOfWeakerListeners(cluster: ClusterConfig, { config, logger }: Optio
 
 export const loginSources = ({ byListener, links }: LinkLogins): readonly LoginSource[] =>
   [links, ...Array.from(byListener.values(), ({ login }) => login)].flatMap((source) => source ?? []);
-
-/**
- * Prefers the configured mechanism. While a cluster moves to another listener, that setting fits only one of the two,
- * so the other mechanisms of the listener are tried too.
- */
-export function anyLogin(listener: Listener, options: Options): LoginAttempt {
-  const configured = attempt(listener, options);
-  if (configured.problem === null) return configured;
-  for (const mechanism of enabledMechanisms(options.config, listener.name)) {
-    const other = attempt(listener, options, mechanism);
-    if (other.problem === null) return other;
-  }
-  return configured;
-}
-
-/** For a broker that accepts all its links at its inter-broker listener. @throws RefusedSettingError */
-function brokerOnlyLogin(
-  { interBroker, isDiallable, links }: ClusterConfig,
-  options: Options,
-): LoginAttempt | null {
-  if (interBroker === null) {
-    options.logger.warn(
-      `Listener ${options.config.interBrokerListenerName} carries links between brokers without TLS or a login, although ${links.name} has ${links.securityProtocol}: whoever can read that traffic can act as a broker`,
-    );
-    return null;
-  }
-  const found = attempt(interBroker.listener, options);
-  if (found.problem !== null && !isDiallable) throw found.problem;
-  return found;
-}
-
-const enabledMechanisms = (config: BrokerConfig, listenerName: string): readonly string[] =>
-  listElements(listenerValue(config, listenerName, 'sasl.enabled.mechanisms') ?? '');
-
-/** null: the other brokers require no authentication, or there are none. @throws RefusedSettingError */
-export function linkLogin(options: Options): LoginSource | null {
-  const { config } = options;
-  if (config.cluster === null) return null;
-  const { login, problem } = attempt(config.cluster.links, options);
-  if (problem !== null && expectsPeers(config)) throw problem;
-  return login;
-}
-
-/** A single broker starts without credentials. A controller without clients exists for other brokers. */
-const expectsPeers = ({ cluster, listeners }: BrokerConfig): boolean =>
-  !isAlone(cluster) || listeners.length === 0;
-
-function interBrokerLogin(options: Options): LoginAttempt | null {
-  const { config, logger } = options;
-  const { cluster } = config;
-  if (cluster?.interBroker?.isStronger !== true) return null;
-  const { isSelected, listener } = cluster.interBroker;
-  const [weak, strong] = [cluster.links, listener].map((one) => `${one.name} (${one.securityProtocol})`);
-  const staysWeak = (remedy: string): null => {
-    if (expectsPeers(config))
-      logger.warn(`Records between brokers travel over ${weak} instead of ${strong}: ${remedy}`);
-    return null;
-  };
-  if (!isSelected) return staysWeak(`set inter.broker.listener.name=${listener.name} to change that`);
-  const found = attempt(listener, options);
-  if (found.problem === null) return found;
-  const losesEncryption =
-    listener.securityProtocol.endsWith('SSL') && !cluster.links.securityProtocol.endsWith('SSL');
-  if (!losesEncryption && cluster.isDiallable) return staysWeak(found.problem.message);
-  if (expectsPeers(config)) throw found.problem;
-  return found;
-}
 
 function attempt(listener: Listener, options: Options, mechanism?: string): LoginAttempt {
   try {

@@ -1,6 +1,6 @@
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import type { LoginSource, SaslLogin } from '../../../../src/security/sasl/client';
-import { linkLogin, linkLogins } from '../../../../src/security/sasl/link-login';
+import { linkLogins } from '../../../../src/security/sasl/link-login';
 import { createWorld, SimulatedMachine } from '../../../sim/host';
 import { lineLogger } from '../../../support/fixtures';
 import { PLAIN } from '../../../support/secured-listener';
@@ -21,7 +21,7 @@ function userOf(settings: Record<string, string>): string | null {
     ...settings,
   });
   try {
-    return nameOf(linkLogin({ config, host, logger: lineLogger([]) })) ?? null;
+    return nameOf(linkLogins({ config, host, logger: lineLogger([]) }).links) ?? null;
   } catch (error) {
     return (error as Error).message;
   }
