@@ -64,7 +64,7 @@ interface TopicView {
 async function topics(cli: Cli, { report }: SuiteContext): Promise<void> {
   const name = freshTopic('cli-topics');
   await report.case('topics: create, list, describe, alter, grow, delete', async () => {
-    await cli.ok(['topic', 'create', name, '-p', '2', '-c', 'retention.ms=1000000']);
+    await cli.ok(['topic', 'create', name, '-p', '2', '-c', 'retention.ms=10000000']);
     assert.match(await cli.refused('topic', 'create', name), /TOPIC_ALREADY_EXISTS/);
     assert.equal(await cli.ok(['topic', 'create', name, '--if-not-exists']), `${name} exists\n`);
     const listed = await cli.json<{ name: string; partitions: number }[]>('topic', 'list');
