@@ -143,7 +143,7 @@ export const brokerCases: readonly Case[] = [
   {
     name: 'cluster: one page shows the records and clients of three brokers, one that is down, and a move',
     isSlow: true,
-    async run({ open }) {
+    async run({ defer, open }) {
       const settings = { 'num.partitions': '3', 'default.replication.factor': '3' };
       const fleet = await Fleet.create({
         size: 3,
@@ -151,6 +151,7 @@ export const brokerCases: readonly Case[] = [
         overrides: settings,
         isDirect: true,
       });
+      defer(() => fleet.end());
       const [first, , last] = fleet.nodeIds as [number, number, number];
       await fleet.start(fleet.nodeIds);
       await fleet.serving();
@@ -163,6 +164,14 @@ export const brokerCases: readonly Case[] = [
       await producer.connect();
       const messages = [0, 1, 2].map((partition) => ({ partition, value: `from-${partition}` }));
       await producer.send({ topic: 'wide', messages });
+      // KafkaJS connects only to its gateway, so another client of that name reaches the other brokers.
+      const cluster = new Cluster({
+        bootstrap: parseBootstrap(fleet.address(first))!,
+        clientId: 'spread',
+        timeoutMs: 30_000,
+      });
+      await cluster.describe([]);
+      for (const nodeId of fleet.nodeIds) await cluster.broker(nodeId);
       const tab = await open(`http://localhost:${await fleet.adminPort(first)}/`);
       await tab.visit('topics/wide');
       await tab.sees(tab.rows(), 'from-0', 'from-1', 'from-2');
@@ -182,17 +191,11 @@ export const brokerCases: readonly Case[] = [
       await tab.sees(tab.rows('Brokers'), `${last} down`);
       await tab.visit('topics/wide/partitions');
       await tab.sees(tab.rows('Partitions'), `${last} out of sync`);
-      const cluster = new Cluster({
-        bootstrap: parseBootstrap(fleet.address(first))!,
-        clientId: 'mover',
-        timeoutMs: 30_000,
-      });
       // A move to the broker that is down cannot finish.
       await reassign(cluster, 'moving', 0, [last]);
       await cluster.close();
       await tab.visit('overview');
       await tab.sees(tab.rows('Moves'), new RegExp(`^moving 0 .* ${last} ${first}$`));
-      await fleet.end();
     },
   },
   {
