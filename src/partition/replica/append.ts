@@ -246,12 +246,13 @@ export class Appends {
 
   /**
    * A partition may have as many uncommitted bytes as are still free. So one that cannot commit leaves room for the
-   * others.
+   * others. Nothing waits behind a stalled disk: such batches would hold their connections for as long as it hangs.
    */
   #lacksRoom(): boolean {
     const { driver, entryLimits, fitness } = this.#context;
     const freeBytes = entryLimits.waitSizeBytes - driver.uncommittedSizeBytes;
-    return this.#log.acks.uncommittedSizeBytes >= freeBytes || fitness?.lacksRoom() === true;
+    const isFull = this.#log.acks.uncommittedSizeBytes >= freeBytes || fitness?.lacksRoom() === true;
+    return isFull && fitness?.isOverrun() !== true;
   }
 
   /** Whether a batch waits for this replica's next epoch, because its producer would not retry. */
@@ -291,8 +292,9 @@ export class Appends {
       // Only a partition that cannot commit would block the producers of others. A slow link or disk is no reason.
       const isSlow = this.#log.highWatermark > highWatermark || fitness?.lacksRoom() === true;
       highWatermark = this.#log.highWatermark;
-      if (request.acks === 0 && isSlow) return wheel.add(waiting, UNACKNOWLEDGED_WAIT_MS_MIN);
+      if (request.acks === 0 && isSlow && !isDue()) return wheel.add(waiting, UNACKNOWLEDGED_WAIT_MS_MIN);
       driver.waitingAppends.remove(waiting);
+      if (isDue()) return resume();
       this.#refuse(ErrorCode.NOT_ENOUGH_REPLICAS, NO_ROOM_MESSAGE, listener);
       listener.ordered();
     };

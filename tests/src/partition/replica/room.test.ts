@@ -150,6 +150,22 @@ test('a batch with acks=0 waits for the disk of its leader, however long that ta
   cluster.until(() => leader.highWatermark === 2);
 });
 
+test('batches with acks=0 stop waiting for a disk that has stalled, so that their connections end', () => {
+  let isStalled = false;
+  const fitness = { ...fitnessWith([]), lacksRoom: () => true, isOverrun: () => isStalled };
+  const cluster = new PartitionCluster({ nodeCount: 1, registry: { fitness } });
+  cluster.create();
+  const leader = cluster.elected();
+  const earlier = cluster.request(leader, batch(), { acks: 0, timeoutMs: 50 });
+  cluster.pass(5_000);
+  expect(earlier.isThere).toBe(false);
+  isStalled = true;
+  const later = cluster.request(leader, batch(), { acks: 0, timeoutMs: 50 });
+  expect(later.value?.errorCode).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
+  cluster.pass(26_000);
+  expect(earlier.value?.errorCode).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
+});
+
 describe('a batch that waits for room in a partition that cannot commit', () => {
   function setUp(acks: 0 | 1) {
     const cluster = new PartitionCluster({ registry: { entryLimits } });
