@@ -1,8 +1,10 @@
 /** `pyralog clone`: copies topics of any Kafka broker into a folder that `--seed` loads. */
+
 import type { Argv } from 'yargs';
 import { POINT_HELP } from '../../client/admin/points';
 import type { RegistryClient } from '../../client/registry/registry-client';
 import { isRegistrySetting } from '../../client/registry/registry-settings';
+import { availableMemory } from '../../host/node/heap';
 import { commandLine, optionWith } from '../../text/command-line';
 import { printable } from '../../text/printable';
 import { tell } from './output';
@@ -80,6 +82,7 @@ async function clone(
             };
           }),
     registry,
+    memoryBytes: availableMemory().bytes,
     warn: (message) => tell(`pyralog: warning: ${printable(message)}\n`),
   });
   if (counts.records === 0) tell('pyralog: warning: the clone has no records\n');

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import {
   BatchKinds,
   baseOffsetOf,
+  DECOMPRESSED_SIZE_BYTES_MAX,
   isControl,
   isTransactional,
   maxTimestampOf,
@@ -49,6 +50,8 @@ export interface CloneOptions {
     readonly until: ReadonlyMap<number, number>;
   } | null>;
   readonly registry: RegistryClient | null;
+  /** The memory of the container or machine. By default there is no limit. */
+  readonly memoryBytes?: number;
   warn(message: string): void;
 }
 
@@ -84,6 +87,9 @@ async function selectedTopics(source: Cluster, patterns: readonly string[]): Pro
   return all.filter(({ name }) => selects(name)).sort((left, right) => (left.name < right.name ? -1 : 1));
 }
 
+/** The share of the memory that a batch may take after its decompression. No broker's plan allows more. */
+const BATCH_SHARE = 1 / 4;
+
 class CloneWriter {
   readonly #schemas: NamedSchemas | null;
   #recordCount = 0;
@@ -93,7 +99,11 @@ class CloneWriter {
     private readonly folder: string,
     private readonly options: CloneOptions,
   ) {
-    this.#schemas = options.registry && new NamedSchemas(options.registry, options.warn);
+    const batchBytes = Math.min(
+      Math.floor((options.memoryBytes ?? Infinity) * BATCH_SHARE),
+      DECOMPRESSED_SIZE_BYTES_MAX,
+    );
+    this.#schemas = options.registry && new NamedSchemas(options.registry, options.warn, batchBytes);
   }
 
   async write(selected: readonly Topic[]): Promise<CloneCounts> {

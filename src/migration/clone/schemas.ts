@@ -7,10 +7,10 @@ import {
   subjectOfReference,
 } from '../../client/registry/registry-client';
 import { type Frame, type Headers, readFrames, type SchemaName } from '../../schema/framing';
+import { CopyError } from '../common/errors';
 
 /** Binary keys or values can begin like an id. More distinct ones than this are not ids. */
 const IDS_MAX = 1_000;
-const DECOMPRESSED_SIZE_BYTES_MAX = 256 << 20;
 
 /** What the keys or the values of one topic name. */
 interface Part extends Origin {
@@ -35,14 +35,23 @@ export class NamedSchemas {
   constructor(
     private readonly registry: RegistryClient,
     private readonly warn: (message: string) => void,
+    private readonly decompressedSizeBytesMax: number,
   ) {}
 
-  /** @throws CompressionError, RecordFormatError */
+  /** @throws CompressionError, CopyError, RecordFormatError */
   scan(topic: string, batch: Buffer): void {
     if (isControl(batch, 0)) return;
     const [keys, values] = [this.#partOf({ topic, side: 'key' }), this.#partOf({ topic, side: 'value' })];
     const cursor = this.#cursor;
-    cursor.open(batch, 0, Number.POSITIVE_INFINITY, DECOMPRESSED_SIZE_BYTES_MAX);
+    try {
+      cursor.open(batch, 0, Number.POSITIVE_INFINITY, this.decompressedSizeBytesMax);
+    } catch (error) {
+      if ((error as { readonly code?: string }).code !== 'TOO_LARGE') throw error;
+      throw new CopyError(
+        `A batch of ${topic} decompresses to more than ${this.decompressedSizeBytesMax} bytes, so its schemas cannot be found. ` +
+          'Give the command more memory, or leave out --registry.',
+      );
+    }
     while (cursor.next()) {
       const { bytes, keyAt, keyLength, valueAt, valueLength } = cursor;
       const headers = headersOf(cursor);

@@ -20,8 +20,16 @@ export type Comparison = 'equal' | 'compacted' | 'different';
 /** Whether a batch only stands for offsets without records. */
 export const isEmpty = (batch: Buffer): boolean => recordCountOf(batch, 0) === 0;
 
-/** The batches must share at least one offset. */
-export function compareBatches(one: Buffer, other: Buffer): Comparison {
+/**
+ * The batches must share at least one offset.
+ *
+ * @param memoryBytes  What both may take together after their decompression.
+ */
+export function compareBatches(
+  one: Buffer,
+  other: Buffer,
+  memoryBytes = Number.POSITIVE_INFINITY,
+): Comparison {
   const agrees = (field: (batch: Buffer, at: number) => unknown): boolean =>
     field(one, 0) === field(other, 0);
   if (agrees(baseOffsetOf) && agrees(crcOf)) return 'equal';
@@ -30,15 +38,17 @@ export function compareBatches(one: Buffer, other: Buffer): Comparison {
     return 'different';
   const isRewritten = (batch: Buffer): boolean =>
     hasDeleteHorizon(batch, 0) || recordCountOf(batch, 0) < nextOffsetOf(batch, 0) - baseOffsetOf(batch, 0);
-  return (isRewritten(one) || isRewritten(other)) && haveSameRecords(one, other) ? 'compacted' : 'different';
+  if (!isRewritten(one) && !isRewritten(other)) return 'different';
+  const sizeBytesMax = Math.min(DECOMPRESSED_SIZE_BYTES_MAX, Math.floor(memoryBytes / 2));
+  return haveSameRecords(one, other, sizeBytesMax) ? 'compacted' : 'different';
 }
 
-function haveSameRecords(one: Buffer, other: Buffer): boolean {
+function haveSameRecords(one: Buffer, other: Buffer, sizeBytesMax: number): boolean {
   const [left, right] = [new RecordCursor(), new RecordCursor()];
   const contentOf = ({ bytes, endAt, keyAt }: RecordCursor): Buffer => bytes.subarray(keyAt, endAt);
   try {
-    left.open(one, 0, Number.POSITIVE_INFINITY, DECOMPRESSED_SIZE_BYTES_MAX);
-    right.open(other, 0, Number.POSITIVE_INFINITY, DECOMPRESSED_SIZE_BYTES_MAX);
+    left.open(one, 0, Number.POSITIVE_INFINITY, sizeBytesMax);
+    right.open(other, 0, Number.POSITIVE_INFINITY, sizeBytesMax);
     for (let hasBoth = left.next() && right.next(); hasBoth;) {
       if (left.offset !== right.offset) hasBoth = (left.offset < right.offset ? left : right).next();
       else if (left.timestamp !== right.timestamp || !contentOf(left).equals(contentOf(right))) return false;

@@ -239,7 +239,8 @@ export class PartitionCopy {
         ? this.#wasTruncated
         : nextOffsetOf(theirs, 0) !== endOffset ||
           lastBatch === null ||
-          compareBatches(lastBatch, theirs) === 'different';
+          compareBatches(lastBatch, theirs, this.replica.config?.maxDecompressedBatchSizeBytes) ===
+            'different';
     if (differs) {
       this.#stop(
         `the source was truncated and written again: its records before offset ${endOffset} are not those that were copied`,

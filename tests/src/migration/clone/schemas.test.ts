@@ -1,11 +1,13 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { buildBatch } from '../../../../protocol/batch';
+import { buildBatch, CompressionCode } from '../../../../protocol/batch';
 import { RegistryClient } from '../../../../src/client/registry/registry-client';
 import { Broker, type SchemaSeed } from '../../../../src/embedded';
 import { NamedSchemas } from '../../../../src/migration/clone/schemas';
 import { frame } from '../../../../src/schema/framing';
+
+const BATCH_BYTES = 100_000;
 
 let broker: Broker;
 let registry: RegistryClient;
@@ -58,7 +60,7 @@ test.each<[string, 'key' | 'value', Buffer[], number[], RegExp]>([
   ],
 ])('a clone gets %s', async (_title, side, payloads, ids, warning) => {
   const warnings: string[] = [];
-  const schemas = new NamedSchemas(registry, (message) => warnings.push(message));
+  const schemas = new NamedSchemas(registry, (message) => warnings.push(message), BATCH_BYTES);
   for (const payload of payloads)
     schemas.scan('t', buildBatch({ records: [{ timestamp: 0, key: null, value: null, [side]: payload }] }));
   schemas.scan(
@@ -69,12 +71,20 @@ test.each<[string, 'key' | 'value', Buffer[], number[], RegExp]>([
   expect(warnings.join()).toMatch(warning);
 });
 
+test('a batch that does not fit into the memory is refused with advice', () => {
+  const records = [{ timestamp: 0, key: null, value: Buffer.alloc(BATCH_BYTES) }];
+  const schemas = new NamedSchemas(registry, () => {}, BATCH_BYTES);
+  expect(() => schemas.scan('t', buildBatch({ records, compression: CompressionCode.gzip }))).toThrow(
+    /^A batch of t decompresses to more than 100000 bytes.*more memory/,
+  );
+});
+
 test('seeded versions keep their ids, GUIDs, metadata and deletions, also when they are seeded again', async () => {
   const owned = (owner: string) => ({ metadata: { properties: { owner } } });
   const references = [{ name: 'gone', subject: 'u-value', version: 4 }];
   const versions = [owned('shop'), owned('billing'), {}, owned('gone'), { references }];
   await registry.request('PUT', '/mode/u-value', {}, { mode: 'IMPORT' }, () => true);
-  const schemas = new NamedSchemas(registry, () => {});
+  const schemas = new NamedSchemas(registry, () => {}, BATCH_BYTES);
   for (const [at, fields] of versions.entries()) {
     const version = { schemaType: 'JSON' as const, schema: '{}', id: 2_001 + at, version: 1 + at, ...fields };
     await registry.register('u-value', version);
@@ -117,7 +127,7 @@ describe("with another vendor's registry, in which every id is version 1 of one 
   function seedsOf(record: object, more = {}) {
     const urls = [new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`)];
     const client = new RegistryClient({ urls, authorization: null, tls: null, timeoutMs: 30_000 });
-    const schemas = new NamedSchemas(client, () => {});
+    const schemas = new NamedSchemas(client, () => {}, BATCH_BYTES);
     fields = more;
     paths.length = 0;
     schemas.scan('t', buildBatch({ records: [{ timestamp: 0, key: null, value: null, ...record }] }));

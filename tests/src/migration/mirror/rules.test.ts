@@ -1,4 +1,10 @@
-import { baseOffsetOf, buildBatch, nextOffsetOf, stampCrc } from '../../../../protocol/batch';
+import {
+  baseOffsetOf,
+  buildBatch,
+  CompressionCode,
+  nextOffsetOf,
+  stampCrc,
+} from '../../../../protocol/batch';
 import { byTopic } from '../../../../src/client/admin/offsets';
 import { Continuation, checkedBatches } from '../../../../src/migration/common/batches';
 import { compareBatches } from '../../../../src/migration/common/compare';
@@ -32,6 +38,15 @@ test.each([
   ['abc', 'ab', 'different'],
 ])('batches %s and %s are %s', (one, other, expected) => {
   expect(compareBatches(batchOf(one), batchOf(other))).toBe(expected);
+});
+
+test('compacted batches that do not fit into the memory together are compared by their headers', () => {
+  const [one, other] = [1, 2].map((fill) => {
+    const records = [{ timestamp: 1, key: null, value: Buffer.alloc(10_000, fill) }];
+    return buildBatch({ compression: CompressionCode.gzip, lastOffsetDelta: 1, records });
+  });
+  const comparisons = [21_000, 19_000].map((memoryBytes) => compareBatches(one!, other!, memoryBytes));
+  expect(comparisons).toEqual(['different', 'compacted']);
 });
 
 test('a gap is filled with empty batches that each span at most 2^31 - 1 offsets', () => {
