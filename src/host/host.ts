@@ -119,6 +119,8 @@ export interface Stream {
   endWriting?(): void;
   /** Leaves the kernel's buffers to the system, because something else bounds what is in flight. */
   liftBufferLimits?(): void;
+  /** The broker has room for a large request that has begun to arrive, and others may be waiting for that room. */
+  expectLargeRequest?(): void;
   /** Drops the connection at once. */
   destroy(): void;
 }

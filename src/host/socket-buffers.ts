@@ -21,10 +21,16 @@ export const SYSTEM_SIZES: BufferSizes = {
 export const BUFFER_BYTES_MIN = 24 * 1024;
 
 /**
- * A buffer may take a 24th of the total. That share halves with each twelfth of the total that the others hold, so that
- * something is left for late connections even after thousands of busy ones.
+ * A buffer may take a quarter of the total, so a few busy connections keep their speed. That share halves with each twelfth of
+ * the total that the others hold, so something is left for late connections even after a thousand busy ones.
  */
-const SHARE = { ofTotal: 1 / 24, halvings: 12 } as const;
+const SHARE = { ofTotal: 1 / 4, halvings: 12 } as const;
+
+/**
+ * A busy broker reads a socket once in each turn of its event loop, so a large request would take hundreds of turns through the
+ * smallest buffer. Its connection gets this much from what the shares leave of the total.
+ */
+const LARGE_REQUEST_BUFFER_BYTES = 256 * 1024;
 
 /** The longest round trip for which buffers are sized. A connection carries about half of its buffer in each round trip. */
 const ROUND_TRIP_MS_MAX = 500;
@@ -34,6 +40,10 @@ export class BufferShares {
   heldBytes = 0;
 
   constructor(private readonly totalBytes: number) {}
+
+  get freeBytes(): number {
+    return this.totalBytes - this.heldBytes;
+  }
 
   /** The size that a buffer may take now, if it holds `ownBytes` already. It is even, because Linux takes half of it. */
   shareBytes(ownBytes: number): number {
@@ -78,6 +88,16 @@ export class SocketBuffer {
     this.#carriedBytes += bytes;
     if (2 * this.#carriedBytes < this.sizeBytes) return false;
     return this.#growTowards(2 * Math.max(this.sizeBytes, this.#carriedBytes));
+  }
+
+  /** A large request is about to be read. Returns whether the buffer has grown. */
+  expectLargeRequest(): boolean {
+    const sizeBytes = Math.min(LARGE_REQUEST_BUFFER_BYTES, this.#sizeBytesMax);
+    if (this.#isDone || this.sizeBytes >= sizeBytes) return false;
+    if (sizeBytes - this.#heldBytes > this.shares.freeBytes) return false;
+    this.sizeBytes = sizeBytes;
+    this.#hold(sizeBytes);
+    return true;
   }
 
   /** Takes the size that the kernel has set. If that is less than it was asked for, the kernel allows no more. */

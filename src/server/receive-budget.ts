@@ -43,6 +43,10 @@ export class ReceiveBudget {
     return this.#ordinary.usedBytes + this.#large.usedBytes;
   }
 
+  get hasWaiters(): boolean {
+    return this.#ordinary.waiters.size + this.#large.waiters.size > 0;
+  }
+
   /** If it is not granted at once, `holder.resumeIfRoom` is called when it is. */
   reserve(holder: MemoryHolder, sizeBytes: number): Reservation {
     const account = sizeBytes > ORDINARY_SIZE_BYTES_MAX ? this.#large : this.#ordinary;

@@ -112,11 +112,19 @@ export class TurnBudget {
   /** The next one is last. */
   readonly #waiting: TurnTaker[] = [];
 
-  constructor(private readonly host: TurnHost) {}
+  /**
+   * @param needsShortTurns  Large requests wait to be read. A socket with a small buffer delivers only a few KiB in each turn,
+   *   so light requests must not make the turns longer then.
+   */
+  constructor(
+    private readonly host: TurnHost,
+    private readonly needsShortTurns = (): boolean => false,
+  ) {}
 
   /** Whether the connection may start a request in this turn. */
   admits(taker: TurnTaker): boolean {
     if (this.#spentUs < this.#limitUs || taker === this.#chosen) return true;
+    if (this.needsShortTurns()) return false;
     const { lightTurn, virtualUs } = taker;
     // The longer turns of light connections must not come at the expense of one that has had less time.
     if (this.#waiting.length > 0 && virtualUs > this.#waiting.at(-1)!.virtualUs) return false;

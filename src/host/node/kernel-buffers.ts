@@ -130,6 +130,10 @@ export class SocketLimit {
     if (this.#receive.carry(sizeBytes, this.#kernel.nowMs())) this.#applyReceive();
   }
 
+  expectLargeRequest(): void {
+    if (this.#receive.expectLargeRequest()) this.#applyReceive();
+  }
+
   onWrite(sizeBytes: number): void {
     if (this.#send.carry(sizeBytes, this.#kernel.nowMs())) this.#applySend();
   }

@@ -308,6 +308,10 @@ export class NodeStream implements Stream {
     socket.uncork();
   }
 
+  expectLargeRequest(): void {
+    this.#limit?.expectLargeRequest();
+  }
+
   pauseReading(): void {
     this.#isPaused = true;
     if (this.#readsAfterHandshake === null) this.#socket.pause();

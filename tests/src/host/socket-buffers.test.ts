@@ -1,3 +1,4 @@
+import { planMemory } from '../../../src/host/memory-plan';
 import { BUFFER_BYTES_MIN, BufferShares, SocketBuffer } from '../../../src/host/socket-buffers';
 import { SeededRandom } from '../../sim/random';
 
@@ -60,6 +61,17 @@ test('with ample memory the system chooses for a busy buffer, unless a size is s
   expect([keepBusy(bufferOf(shares)), keepBusy(bufferOf(shares, 200_000))]).toEqual([BY_SYSTEM, 200_000]);
 });
 
+test.each([
+  [256, 1],
+  [1_024, 2],
+  [4_096, 16],
+])('in a container of %i MiB, the system chooses for the first %i busy buffers', (mib, count) => {
+  const plan = planMemory({ totalBytes: mib * MIB, heapLimitBytes: 2 ** 32, isHeapLimitSet: false });
+  const shares = new BufferShares(plan.socketBuffersBytes);
+  const sizes = Array.from({ length: count }, () => keepBusy(bufferOf(shares)));
+  expect(sizes).toEqual(Array(count).fill(BY_SYSTEM));
+});
+
 test.each([4, 16])('1,200 connections that carry %i KiB each second leave a busy one its speed', (kib) => {
   const shares = new BufferShares(448 * MIB);
   for (let count = 0; count < 1_200; count++) {
@@ -70,18 +82,32 @@ test.each([4, 16])('1,200 connections that carry %i KiB each second leave a busy
 });
 
 test('a buffer that the kernel caps is left to the system if that fits, and otherwise holds what it got', () => {
-  expect(keepBusy(bufferOf(new BufferShares(192 * MIB)), 416 * KIB)).toBe(BY_SYSTEM);
-  const shares = new BufferShares(64 * MIB);
+  expect(keepBusy(bufferOf(new BufferShares(24 * MIB)), 416 * KIB)).toBe(BY_SYSTEM);
+  const shares = new BufferShares(20 * MIB);
   expect([keepBusy(bufferOf(shares), 416 * KIB), shares.heldBytes]).toEqual([416 * KIB, 416 * KIB]);
 });
 
-test('1,200 busy buffers hold less than half of 32 MiB, and a late one grows when the others have closed', () => {
+test('behind 1,200 busy buffers, dozens of connections grow for their large requests, within the total', () => {
+  const shares = new BufferShares(32 * MIB);
+  for (let count = 0; count < 1_200; count++) keepBusy(bufferOf(shares));
+  const late = Array.from({ length: 100 }, () => bufferOf(shares));
+  const grown = late.filter((buffer) => buffer.expectLargeRequest());
+  expect(grown.length).toBeGreaterThan(40);
+  expect([grown[0]!.sizeBytes, grown[0]!.expectLargeRequest()]).toEqual([256 * KIB, false]);
+  expect(shares.heldBytes).toBeLessThanOrEqual(32 * MIB);
+  for (const buffer of grown) buffer.release();
+  const configured = bufferOf(shares, 100_000);
+  configured.expectLargeRequest();
+  expect([grown[0]!.expectLargeRequest(), configured.sizeBytes]).toEqual([false, 100_000]);
+});
+
+test('1,200 busy buffers hold less than two thirds of 32 MiB, and a late one grows when the others have closed', () => {
   const shares = new BufferShares(32 * MIB);
   const buffers = Array.from({ length: 1_200 }, () => bufferOf(shares));
   for (const buffer of buffers) keepBusy(buffer);
-  expect(shares.heldBytes).toBeLessThan(14 * MIB);
+  expect(shares.heldBytes).toBeLessThan(21 * MIB);
   const [late, ...others] = buffers.toReversed();
   expect(late!.sizeBytes).toBe(BUFFER_BYTES_MIN);
   for (const buffer of others) buffer.release();
-  expect([keepBusy(others[0]!), keepBusy(late!)]).toEqual([BUFFER_BYTES_MIN, 1_398_100]);
+  expect([keepBusy(others[0]!), keepBusy(late!)]).toEqual([BUFFER_BYTES_MIN, BY_SYSTEM]);
 });

@@ -87,6 +87,19 @@ describe('socket.incomplete.request.bytes', () => {
     expect(slow.isDestroyed).toBe(isClosed);
   });
 
+  test('a socket is prepared for a large request once that has its reservation', async () => {
+    const rig = await startServer([produced], limit);
+    const streams = [request.subarray(0, -1), request, produceRequest(16 * KIB)].map((bytes) => {
+      const stream = Object.assign(rig.accept(), { expectLargeRequest: jest.fn() });
+      stream.deliver(bytes);
+      return stream;
+    });
+    const prepared = () => streams.map(({ expectLargeRequest }) => expectLargeRequest.mock.calls.length > 0);
+    expect(prepared()).toEqual([true, false, false]);
+    streams[0]!.deliver(request.subarray(-1));
+    expect(prepared()).toEqual([true, true, false]);
+  });
+
   test('very large requests and bare size fields do not delay ordinary producers', async () => {
     const rig = await startServer([produced], limit);
     const huge = Buffer.alloc(64 * KIB);

@@ -9,14 +9,17 @@ import {
 } from '../../../src/server/turn-budget';
 
 /** An event loop whose clock moves only with the requests, and with the other work that a test adds. */
-function eventLoop() {
+function eventLoop(needsShortTurns?: () => boolean) {
   let nowUs = 0;
   const planned: (() => void)[] = [];
   const started: TurnTaker[] = [];
-  const budget = new TurnBudget({
-    endOfTurn: (run) => planned.push(run),
-    monotonic: { nowMs: () => nowUs / 1000 },
-  });
+  const budget = new TurnBudget(
+    {
+      endOfTurn: (run) => planned.push(run),
+      monotonic: { nowMs: () => nowUs / 1000 },
+    },
+    needsShortTurns,
+  );
   return {
     connect(
       requestUs: number,
@@ -79,6 +82,17 @@ function sendNext(clients: readonly Client[]): void {
 test('a client that sends one small request in each turn never waits', () => {
   const loop = eventLoop();
   for (let turn = 0; turn < 100; turn++, loop.run(1)) expect(loop.connect(100, 1).waitingCount).toBe(0);
+});
+
+test('light clients do not make the turns longer while large requests wait to be read', () => {
+  let needsShortTurns = false;
+  const loop = eventLoop(() => needsShortTurns);
+  const clients = Array.from({ length: 400 }, () => loop.connect(50));
+  expect(loop.run(100).length).toBeGreaterThan(20);
+  needsShortTurns = true;
+  for (const client of clients) client.usedUs = 0;
+  expect(loop.run(1_000)).toHaveLength(TURN_US_MIN / 50);
+  expect(clients.filter(({ usedUs }) => usedUs === 0)).toEqual([]);
 });
 
 test.each([1, 10, 200])(

@@ -59,25 +59,27 @@ function sizesOf({ localPort, remotePort }: Stream | Socket): number[] {
 const write = ({ stream }: Accepted, kib: number): void => stream.write([Buffer.alloc(kib * KIB)], () => {});
 
 withSs('a buffer grows with its traffic, to a share that a closed socket gives back', async () => {
-  const open = await listen(7_200 * KIB, SYSTEM_SIZES);
+  const open = await listen(1_600 * KIB, SYSTEM_SIZES);
   const [idle, first, second, third] = [await open(), await open(), await open(), await open()];
   write(idle, 4);
   write(first, 200);
   write(second, 200);
   expect([idle, first, second].map(({ stream }) => sizesOf(stream).map(Math.round))).toEqual([
     [24, 24],
-    [24, 300],
-    [24, 212],
+    [24, 400],
+    [24, 50],
   ]);
   for (const { stream } of [first, second]) stream.destroy();
   await Promise.all([first.closed, second.closed]);
   write(third, 200);
-  expect(sizesOf(third.stream)).toEqual([24, 300]);
+  expect(sizesOf(third.stream)).toEqual([24, 400]);
   third.client.write(Buffer.alloc(14 * KIB));
   while (sizesOf(third.stream)[0] === 24) await new Promise(setImmediate);
-  expect(sizesOf(third.stream)).toEqual([48, 300]);
+  expect(sizesOf(third.stream)).toEqual([48, 400]);
+  idle.stream.expectLargeRequest!();
+  expect(sizesOf(idle.stream)).toEqual([256, 24]);
   idle.stream.liftBufferLimits!();
-  expect(Math.min(...sizesOf(idle.stream))).toBeGreaterThan(200);
+  expect(Math.min(...sizesOf(idle.stream))).toBeGreaterThan(256);
 });
 
 withSs('a buffer that the kernel caps leaves the rest of its share to others', async () => {
