@@ -7,6 +7,7 @@ import { FITNESS_MUTANTS } from './fitness-mutants';
 import { GENERAL_MUTANTS } from './general-mutants';
 import { GROUP_MUTANTS } from './group-mutants';
 import { LINK_MUTANTS } from './link-mutants';
+import { MEMORY_MUTANTS } from './memory-mutants';
 import { METADATA_MUTANTS } from './metadata-mutants';
 import { MOVE_MUTANTS } from './move-mutants';
 import type { Mutant } from './mutant';
@@ -50,6 +51,7 @@ export const CANDIDATES: readonly Candidate[] = [
   ...REGISTRY_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
   ...SPACE_MUTANTS.map((mutant) => ({ mutant, seedsMax: 60 })),
   ...FITNESS_MUTANTS.map((mutant) => ({ mutant, seedsMax: 200 })),
+  ...MEMORY_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...SIGNAL_MUTANTS.map((mutant) => ({ mutant, seedsMax: 200 })),
   // Found by tests, which have seeds of their own.
   ...[

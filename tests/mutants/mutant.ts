@@ -1,5 +1,6 @@
 /** The rules that mutants break. `npm run mutants -- --only WORD` takes a part of one. */
 export type Rule =
+  | 'a broker stays within its memory'
   | 'a cluster has one identity'
   | 'a contact has no gaps'
   | 'a factor is kept or reached'
