@@ -29,7 +29,6 @@
  * The results also go to node_modules/.cache/pyralog/bench.json. The load generator needs Go;
  * Kafka needs Java and Maven.
  */
-import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -63,6 +62,7 @@ import { measurePart, withFsync } from './like-for-like';
 import { untilQuiet, withMachineTime } from './machine-time';
 import {
   CACHING,
+  checkedOut,
   DISK,
   FLOOR,
   keptFigures,
@@ -349,11 +349,6 @@ function recordOf(scenario: Scenario, sides: Measured['sides'], rounds: number, 
     figures.map((one) => keptFigures(scenario, one)),
   ]);
   return { rounds, seconds, sides: Object.fromEntries(kept) };
-}
-
-function checkedOut(): Pick<Results, 'commit'> {
-  const { status, stdout } = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' });
-  return status === 0 ? { commit: stdout.trim() } : {};
 }
 
 /** Topics with a fixed name are kept between turns and removed here. */

@@ -1,4 +1,5 @@
 /** The results of one run of `npm run bench`, and the tables made from them. */
+import { spawnSync } from 'node:child_process';
 import { cpus, totalmem } from 'node:os';
 import { figure } from './figure';
 import { type Row, type Scenario, type Section, scenarios, sections } from './scenarios';
@@ -45,6 +46,11 @@ export function withLaterRun(results: Results, later: Results): Results {
     laterRuns: [...earlierRuns, { ...run, names: Object.keys(measured) }],
     measured: Object.fromEntries(scenarios.flatMap(({ name }) => (name in all ? [[name, all[name]!]] : []))),
   };
+}
+
+export function checkedOut(): Pick<Results, 'commit'> {
+  const { status, stdout } = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' });
+  return status === 0 ? { commit: stdout.trim() } : {};
 }
 
 export function thisMachine(nodeVersion = process.version): string {
@@ -332,7 +338,7 @@ export const renderNotes = (results: Results): string =>
     '\n\n',
   );
 
-const origin = ({ commit, date, machine }: Run): string =>
+export const origin = ({ commit, date, machine }: Run): string =>
   `on ${date}${commit === undefined ? '' : ` at commit ${commit}`}, on ${machine}`;
 
 /** Only the scenarios of three brokers keep the idle share. */

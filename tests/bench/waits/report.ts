@@ -35,9 +35,35 @@ const sum = (rows: readonly Row[], broker: string): number =>
 
 const text = (seconds: number): string => (Number.isFinite(seconds) ? seconds.toFixed(2) : 'fails');
 
+const tableRow = (...cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+
+const completedOnKafka = (rows: readonly Row[]): readonly Row[] =>
+  rows.filter((row) => Number.isFinite(median(row, 'Kafka')));
+
+/** The table of the manual: the totals of each client, and then those of the targets. */
+export function renderTotals(rows: readonly Row[], brokers: readonly string[]): string {
+  const completed = completedOnKafka(rows);
+  const groups = [
+    ...Map.groupBy(completed, ({ client }) => client),
+    ...TARGETS.map(([name, isIncluded]) => [`**${name}**`, completed.filter(isIncluded)] as const),
+  ];
+  return [
+    tableRow('seconds of', 'cases', ...brokers, 'Pyralog ÷ Kafka'),
+    tableRow('---', ...Array<string>(brokers.length + 2).fill('--:')),
+    ...groups.map(([name, cases]) =>
+      tableRow(
+        name,
+        String(cases.length),
+        ...brokers.map((broker) => text(sum(cases, broker))),
+        (sum(cases, 'Pyralog') / sum(cases, 'Kafka')).toFixed(2),
+      ),
+    ),
+  ].join('\n');
+}
+
 /** Returns whether all targets are met. Totals leave out the cases that fail on Kafka. */
 export function report(rows: readonly Row[], brokers: readonly string[]): boolean {
-  const print = (...cells: readonly string[]): void => console.log(`| ${cells.join(' | ')} |`);
+  const print = (...cells: readonly string[]): void => console.log(tableRow(...cells));
   print('client', 'seconds of', ...brokers);
   for (const row of rows) print(row.client, row.scenario, ...brokers.map((name) => text(median(row, name))));
   if (!brokers.includes('Kafka')) return Number.isFinite(sum(rows, 'Pyralog'));
@@ -46,7 +72,7 @@ export function report(rows: readonly Row[], brokers: readonly string[]): boolea
       (row) => median(row, 'Pyralog') > Math.min(median(row, 'Kafka'), median(row, 'kfake')) + NOISE_SECONDS,
     )
     .map(({ client, scenario }) => `${client}, ${scenario}, is slower than on Kafka or kfake`);
-  const completed = rows.filter((row) => Number.isFinite(median(row, 'Kafka')));
+  const completed = completedOnKafka(rows);
   for (const [name, isIncluded, shareMax] of TARGETS) {
     const cases = completed.filter(isIncluded);
     if (cases.length === 0) continue;

@@ -6,6 +6,7 @@
  *   --rounds N      the table has the median; by default 3
  *   --release PATH  another built `dist/pyralog.js`
  *   --alone         leaves out the other brokers and the targets
+ *   --write         puts the totals into docs/reference/performance.md, also if a target is missed
  *   --idle          instead: the CPU time of the broker with 200 consumers of KafkaJS, after a minute of silence. Needs Linux.
  */
 import { readFileSync } from 'node:fs';
@@ -21,9 +22,10 @@ import { type BrokerProcess, startBrokerProcess } from '../../support/broker-pro
 import { lastReleaseProgram } from '../../support/earlier-build';
 import { readOptions } from '../../support/options';
 import { freePorts } from '../../support/ports';
-import { folder, PROGRAM, runProgram } from '../brokers';
+import { folder, PROGRAM, runProgram, writeBetween } from '../brokers';
+import { checkedOut, origin, thisMachine } from '../results';
 import { Client } from './client';
-import { type Row, report } from './report';
+import { type Row, renderTotals, report } from './report';
 import { SCENARIOS, type ScenarioName, secondsOf } from './scenarios';
 
 const SOURCES = 'tests/bench/waits';
@@ -143,7 +145,16 @@ async function compare(names: readonly string[], brokers: Record<string, string>
     }
   }
   await Promise.all(Array.from({ length: CLIENTS_AT_ONCE }, work));
-  return report(rows, Object.keys(brokers));
+  return rows;
+}
+
+function publish(table: string, rounds: number): void {
+  const run = origin({
+    date: new Date().toISOString().slice(0, 10),
+    ...checkedOut(),
+    machine: thisMachine(),
+  });
+  writeBetween('docs/reference/performance.md', 'waits', `${table}\n\nMeasured ${run}, in ${rounds} rounds.`);
 }
 
 /** The share of one core. The consumers are in groups of ten, and each has a partition. */
@@ -166,8 +177,11 @@ async function idleShareOf(program: string): Promise<number> {
 }
 
 async function main(): Promise<boolean> {
-  const kinds = { clients: 'text', rounds: 'number', release: 'text', alone: 'flag', idle: 'flag' } as const;
-  const { alone, clients, idle, release, rounds = 3 } = readOptions(kinds);
+  const flags = { alone: 'flag', idle: 'flag', write: 'flag' } as const;
+  const options = readOptions({ clients: 'text', rounds: 'number', release: 'text', ...flags });
+  const { alone, clients, idle, release, rounds = 3, write } = options;
+  if (write && (alone || idle || clients !== undefined))
+    throw new Error('--write needs all clients and brokers, so leave out --alone, --clients and --idle');
   if (idle) {
     const [ours, earlier] = await Promise.all([PROGRAM, await lastReleaseProgram(release)].map(idleShareOf));
     console.log(
@@ -184,7 +198,7 @@ async function main(): Promise<boolean> {
   ]);
   for (const runtime of runtimes) await RUNTIMES[runtime].prepare();
   const Pyralog = (await startOurs(PROGRAM)).address;
-  if (alone) return compare(names, { Pyralog }, rounds);
+  if (alone) return report(await compare(names, { Pyralog }, rounds), ['Pyralog']);
   const earlier = await startOurs(await lastReleaseProgram(release));
   const [port] = await freePorts(1);
   const kfake = await startBrokerProcess({
@@ -201,7 +215,10 @@ async function main(): Promise<boolean> {
   const kafka = await RealKafka.create({ jars: 'java' }, folder, join(folder, 'kafka-data'), settings);
   await kafka.format();
   const brokers = { Pyralog, Kafka: kafka.bootstrap, kfake: kfake.address, 'last release': earlier.address };
-  return kafka.whileRunning(() => compare(names, brokers, rounds));
+  const rows = await kafka.whileRunning(() => compare(names, brokers, rounds));
+  const meetsTargets = report(rows, Object.keys(brokers));
+  if (write) publish(renderTotals(rows, Object.keys(brokers)), rounds);
+  return meetsTargets;
 }
 
 runProgram(

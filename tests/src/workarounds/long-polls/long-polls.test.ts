@@ -125,7 +125,9 @@ describe('a poll of kafka-go', () => {
     }
     async function join() {
       const member = await connect();
-      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: null }] }];
+      const topics = [
+        { name: 't', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: null }] },
+      ];
       const body = { groupId: 'g', generationIdOrMemberEpoch: generation, memberId: 'm', topics };
       return async (...waiting: Awaited<ReturnType<typeof read>>[]) => {
         for (const { ask } of waiting) ask();
