@@ -104,13 +104,20 @@ export class Producers {
   }
 
   /** Keeps five requests in flight on each connection, and ignores throttle times. At the end it drops the connections. */
-  async flood(peers: readonly Peer[], end: Promise<unknown>): Promise<void> {
+  async flood(
+    peers: readonly Peer[],
+    end: Promise<unknown>,
+    sizes: 'mixed' | 'large' = 'mixed',
+  ): Promise<void> {
     const work = async (peer: Peer, first: number): Promise<void> => {
       // A connection keeps to one size of batches.
       for (let batchIndex = first; peer.connection.isOpen; batchIndex += SIZES.length)
         await this.send(peer, batchIndex).catch((error) => assert(!peer.connection.isOpen, error));
     };
-    const working = Promise.all(peers.flatMap((peer, at) => range(IN_FLIGHT).map(() => work(peer, at))));
+    const step = sizes === 'large' ? SIZES.length : 1;
+    const working = Promise.all(
+      peers.flatMap((peer, at) => range(IN_FLIGHT).map(() => work(peer, at * step))),
+    );
     await Promise.race([end, working]);
     console.log(
       `  ${peers.filter(({ connection }) => connection.isOpen).length} producers are still connected`,

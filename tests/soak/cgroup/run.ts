@@ -8,10 +8,13 @@
  *   stalled    consumers stop reading
  *   http       slow HTTP clients, beside producers that outrun the broker
  *   full       producers outrun a broker whose memory budget is full
+ *   commands   an overload beside a health check in the broker's container and a backup in another; then a backup in the broker's
  *   follower   one of three brokers receives 1 MB/s for its 600 replicas
  *   acks-zero  producers with acks=0 outrun three brokers
  */
 import assert from 'node:assert/strict';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import * as kafka from '../../../protocol';
 import { brokerLogs } from '../../support/broker-process';
@@ -29,7 +32,7 @@ import {
   stopReading,
   TOPIC,
 } from './clients';
-import { Container, clientPort, linkPort } from './container';
+import { Container, clientPort, createGroup, linkPort, runCommand } from './container';
 import { isInGuest, narrowPort, runInGuest } from './guest';
 
 /** From "What fits" in docs/operate/memory.md. */
@@ -161,12 +164,31 @@ const CASES: Readonly<Record<string, () => Promise<Producers>>> = {
     await producers.flood(await openPeers(capacity.whileFull), delay(durationMs));
     return producers;
   },
+  // It follows "Small containers" in docs/operate/memory.md.
+  async commands() {
+    const producers = await start(1, 20);
+    await seed(producers);
+    const { group } = containers[0]!;
+    const backUp = (where: string, name: string) =>
+      runCommand(where, 'cluster', 'backup', join(tmpdir(), name));
+    const peers = await openPeers(capacity.whileFull);
+    await Promise.all([
+      producers.flood(peers, delay(durationMs)),
+      runCommand(group, 'health'),
+      backUp(createGroup('backup', memoryMib), 'busy'),
+    ]);
+    const idle = await openPeers(capacity.whileFull);
+    await backUp(group, 'quiet');
+    for (const { connection } of idle) connection.close();
+    return producers;
+  },
   async follower() {
     const producers = await start(3, 600);
     const widen = narrowPort(linkPort(3), 8);
     const exceedsContainer = (): boolean => producers.acknowledgedBytes > memoryMib * 2 ** 20;
     const end = waitUntil('more records than a container holds', exceedsContainer, { timeoutMs: 600_000 });
-    await producers.flood(await openPeers(40), end);
+    // With small batches, the guest's one core would not write that much in time.
+    await producers.flood(await openPeers(8), end, 'large');
     widen();
     return producers;
   },
