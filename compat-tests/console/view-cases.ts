@@ -136,7 +136,7 @@ export const viewCases: readonly Case[] = [
       await tab.visit('groups');
       await tab.sees(tab.rows('Groups'), '0 to 3');
       await tab.visit('groups/g');
-      for (const where of ['.summary', tab.rows('Partitions')]) await tab.sees(where, '0 to 3');
+      for (const where of ['.summary strong', tab.rows('Partitions')]) await tab.sees(where, '0 to 3');
       await tab.inspect('group-without-commit');
       assert.match(
         await paste(`pyralog group describe g -b ${broker.address}`),

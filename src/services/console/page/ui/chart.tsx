@@ -21,6 +21,8 @@ interface ChartProps {
   format: (value: number) => string;
   /** Shown until there are two points. */
   placeholder?: string | undefined;
+  /** Takes the place of the latest value. */
+  current?: string | undefined;
   base?: 1000 | 1024;
   tone?: 'accent' | 'info';
 }
@@ -31,6 +33,7 @@ export function Chart({
   points,
   format,
   placeholder = 'Collecting samples…',
+  current,
   base = 1000,
   tone = 'accent',
 }: ChartProps) {
@@ -54,7 +57,7 @@ export function Chart({
     <figure class={`chart ${tone}`}>
       <figcaption>
         <span>{pointed ? `${title} at ${clock(pointed.atMs)}` : title}</span>
-        <strong>{shown ? format(shown.value) : NONE}</strong>
+        <strong>{(!pointed && current) || (shown ? format(shown.value) : NONE)}</strong>
       </figcaption>
       {points.length < 2 ? (
         <p class="plot">{placeholder}</p>

@@ -133,11 +133,12 @@ function Details({ detail }: { detail: GroupDetail }) {
             title="Lag"
             points={trend.length < 2 ? single : trend.map(({ atMs, lag: value }) => ({ atMs, value }))}
             format={(value) => `${atLeast}${integer(value)}`}
+            current={uncommitted > 0 ? lagText({ lag, uncommitted }) : undefined}
             placeholder={
               lag !== null
                 ? undefined
                 : uncommitted > 0
-                  ? `${lagText({ lag, uncommitted })}. Without a commit, only the consumer knows where it has begun.`
+                  ? 'Without a commit, only the consumer knows where it has begun.'
                   : 'Unknown: nothing is committed, or a partition has no leader.'
             }
           />
