@@ -67,6 +67,7 @@ export async function groupSummaries(
   const abandoned = await abandonedPartitions(
     context.cluster,
     bare.map(({ group }) => group),
+    bare,
   );
   const uncommittedOf = ({ group, uncommitted = [] }: GroupReport): TopicPartition[] =>
     abandoned.get(group) ??
