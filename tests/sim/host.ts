@@ -5,9 +5,11 @@
  */
 
 import type { Host, Stream, StreamHandler } from '../../src/host/host';
+import { retryingHeldFiles } from '../../storage/disk/held-files';
 import { simulatedCodecs } from './codecs';
 import { SimulatedDisk } from './disk/disk';
 import { type DiskFaults, noDiskFaults } from './disk/faults';
+import type { Scanner } from './disk/windows';
 import { SimulatedNetwork } from './network';
 import { SeededRandom } from './random';
 import { Lifetime, Scheduler, SimulatedBrokerTime, simulatedMonotonicClock } from './scheduler';
@@ -32,6 +34,7 @@ export interface MachineOptions {
   /** Speed of the monotonic clock against true time. */
   readonly clockRate?: number;
   readonly diskFaults?: DiskFaults;
+  readonly scanner?: Scanner | undefined;
 }
 
 /** 2026-01-01T00:00:00Z. */
@@ -56,6 +59,7 @@ export class SimulatedMachine {
       scheduler: world.scheduler,
       random: world.random.split(),
       faults: options.diskFaults ?? noDiskFaults(),
+      windows: options.scanner,
     });
     this.brokerTime = this.#clock(options.startUnixMs ?? DEFAULT_START_UNIX_MS);
     this.host = this.#createHost();
@@ -92,7 +96,10 @@ export class SimulatedMachine {
       monotonic: simulatedMonotonicClock(scheduler, lifetime, this.#options.clockRate ?? 1),
       brokerTime: this.brokerTime,
       random: this.#random,
-      disk: this.disk,
+      // The real disk has these retries built in.
+      disk: this.#options.scanner
+        ? retryingHeldFiles(this.disk, (delayMs, run) => void scheduler.after(delayMs, lifetime, run))
+        : this.disk,
       network: network.of(lifetime, this.address),
       files: {
         read: (path) => {

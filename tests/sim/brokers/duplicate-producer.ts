@@ -1,9 +1,15 @@
-/** Sends the last batches of idempotent producers again. Every leader must respond with their first offsets. */
-import { check } from '../violation';
+/**
+ * Sends the last five batches of idempotent producers again. Every leader must respond with their first offsets, and reject a
+ * batch that skips a sequence.
+ */
+import { ErrorCode } from '../../../protocol';
+import { lastSequenceOf, producerEpochOf, producerIdOf } from '../../../protocol/batch';
+import { check, Violation } from '../violation';
 import { accept } from './client';
 import { LostError } from './connection';
 import type { PartitionLedger } from './ledger';
 import { type Batch, LOST, Producer, type Target } from './producer';
+import { mayForgetProducers } from './producer-states';
 
 /** A producer expires by its timestamps, and no clock of a run gets this far. */
 const AHEAD_MS = 48 * 3_600_000;
@@ -26,12 +32,13 @@ export class DuplicateProducer extends Producer {
       );
       return outcome;
     };
-    const mayHaveExpired = this.scene.has('producerExpiry') || this.scene.plan.fullNodeIds !== undefined;
-    const earlier = mayHaveExpired ? [] : [...ledger.lastBatches.values()];
+    const earlier = mayForgetProducers(this.scene) ? [] : [...ledger.lastBatches.values()];
     const count = Math.min(SAMPLES, earlier.length);
     for (let sent = 0; sent < count; sent++) {
-      const { baseOffset, bytes } = earlier.splice(this.random.below(earlier.length), 1)[0]!;
+      const stored = earlier.splice(this.random.below(earlier.length), 1)[0]!;
+      const { baseOffset, bytes } = this.random.pick(stored);
       await send(bytes, baseOffset);
+      if (sent === 0) await this.#skipSequence(target, nodeId, stored.at(-1)!.bytes);
     }
     // Early expiry goes by the time of arrival, so no timestamp protects a producer from it.
     if (count > 0 || this.scene.plan.fullNodeIds !== undefined) return count;
@@ -43,5 +50,17 @@ export class DuplicateProducer extends Producer {
     own.baseOffset = (await send(own.batch.bytes, own.baseOffset)).baseOffset;
     ledger.promise(own.baseOffset, own.batch.values, this.name);
     return 0;
+  }
+
+  async #skipSequence(target: Target, nodeId: number, last: Buffer): Promise<void> {
+    const [id, epoch] = [producerIdOf(last, 0), producerEpochOf(last, 0)];
+    const rows = [{ key: `${this.name}.skipped`, sizeBytes: 0, isTombstone: false }];
+    const { bytes } = this.batchOf(target, { id, epoch, sequence: lastSequenceOf(last, 0) + 2 }, rows);
+    const outcome = await this.send(await this.connect(nodeId), target, bytes, -1);
+    if (outcome === LOST) throw new LostError('Produce');
+    if (outcome.errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return;
+    const what = `once: ${target.ledger.name} on node ${nodeId}: a gap in the sequence of producer ${id}`;
+    accept(outcome.errorCode, what);
+    throw new Violation(`${what} is accepted`);
   }
 }

@@ -67,11 +67,21 @@ export const AIMED_FEATURES = [
   'refusedMarkers',
 ] as const;
 
+/** The faults of the storage simulation (disk-plan.ts). */
+export const DISK_FEATURES = [
+  'fewDescriptors',
+  'failedOperations',
+  'stuckDisks',
+  'heldFiles',
+  'damage',
+] as const;
+
 export const FEATURES = [
   ...BASIC_FEATURES,
   ...CONTENTION_FEATURES,
   ...AIMED_FEATURES,
   ...OPERATOR_FEATURES,
+  ...DISK_FEATURES,
   // Clients with restricted permissions (tenants/).
   'tenants',
 ] as const;

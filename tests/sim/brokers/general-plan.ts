@@ -5,6 +5,7 @@ import { SeededRandom } from '../random';
 import { withShortage } from '../shortage/host';
 import { actedOn } from './conditions';
 import { withContention } from './contention-plan';
+import { withDiskTrouble } from './disk-plan';
 import {
   AIMED_FEATURES,
   BASIC_FEATURES,
@@ -25,6 +26,7 @@ type Has = (feature: Feature) => boolean;
 const CHANCE = 0.65;
 /** These stop the clients or cost much time, and would leave little work in a run if most of them were on. */
 const RARE_CHANCE = 0.3;
+const FOCUSED_DISK_CHANCE = 0.15;
 const RARE: readonly Feature[] = [
   'classicGroups',
   'consumerGroups',
@@ -62,7 +64,11 @@ export function drawGeneralPlan(seed: number): Plan {
   const drawn = focus === null ? drawMixedPlan(seed) : drawPlanWith(seed, chanceOf, true);
   const plan = withTenants(withAimed(drawn, aimed));
   const cached = seed % 2 === 0 ? plan : withIgnoredCaching(plan);
-  return withSmallMemory(withOperator({ ...cached, newProducers: 1 }, random), random);
+  const operated = withOperator({ ...cached, newProducers: 1 }, random);
+  return withSmallMemory(
+    withDiskTrouble(operated, focus === null ? RARE_CHANCE : FOCUSED_DISK_CHANCE),
+    random,
+  );
 }
 
 /** The flood comes last, because its topic is larger than all others together. */

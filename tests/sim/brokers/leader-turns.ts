@@ -11,6 +11,7 @@ import { DuplicateProducer } from './duplicate-producer';
 import { nameOf } from './ledger';
 import type { SimulatedNode } from './node';
 import { committedPosition, parseRegister } from './positions';
+import { checkLastBatches, mayForgetProducers, producersOf } from './producer-states';
 import { type Position, Reader } from './reader';
 import type { Scene } from './scene';
 import { within } from './within';
@@ -130,6 +131,16 @@ export class LeaderTurns extends Reader {
       lookUps.push([timestamp, await this.listOffset(at, timestamp)]);
     }
     if (version() !== before) throw new LostError('the log has changed during the reads');
+    if (replica.highWatermark === endOffset && replica.isReady) {
+      const producers = producersOf(replica);
+      checkLastBatches(where, producers, batches, startOffset);
+      if (!mayForgetProducers(this.scene))
+        this.#checkSame(
+          `the state of the producers of ${at.ledger.name} at ${endOffset}`,
+          JSON.stringify(producers),
+          at.node,
+        );
+    }
     for (const [timestamp, offset] of lookUps) {
       const expected = records.find((record) => record.timestamp >= timestamp)?.offset ?? -1;
       check(

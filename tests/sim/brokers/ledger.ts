@@ -58,6 +58,11 @@ interface Batch {
   readonly offsets: readonly number[];
 }
 
+export interface StoredBatch {
+  readonly bytes: Buffer;
+  readonly baseOffset: number;
+}
+
 interface Promised {
   readonly value: string;
   readonly by: string;
@@ -74,8 +79,8 @@ export class PartitionLedger {
   readonly settings = new SettingsModel();
   /** The records that a reader has found to be removed by compaction. */
   readonly compacted = new Set<SentRecord>();
-  /** By producer id: the last batch of each idempotent producer, if it was acknowledged. */
-  readonly lastBatches = new Map<number, { readonly bytes: Buffer; readonly baseOffset: number }>();
+  /** By producer id: some of the last five batches of each idempotent producer, ending with its last one. */
+  readonly lastBatches = new Map<number, readonly StoredBatch[]>();
   /** Highest offset of a DeleteRecords request, or to which retention was seen to delete. */
   startOffsetRequested = 0;
   /** Highest offset of an answered DeleteRecords: nothing below may come back. */

@@ -5,6 +5,7 @@ import type { MemoryBudget } from '../../../src/config/memory-limits';
 import { ID_FLOORS_PATH, parseIdFloors } from '../../../src/host/id-floors';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { Logger } from '../../../src/telemetry/logger';
+import { CLOSE_STALL_MS } from '../../../storage/store/closing';
 import type { SimulatedDisk } from '../disk/disk';
 import { SimulatedMachine } from '../host';
 import { check, Violation } from '../violation';
@@ -48,7 +49,7 @@ export class SimulatedNode {
     this.nodeId = plan.nodeId;
     this.address = plan.address;
     this.roles = plan.roles;
-    this.machine = new SimulatedMachine(scene.world, { address: plan.address });
+    this.machine = this.#newMachine();
   }
 
   /** The first violation inside the process, if any. */
@@ -178,9 +179,14 @@ export class SimulatedNode {
     this.#replaceMachine(snapshot);
   }
 
+  #newMachine(): SimulatedMachine {
+    const { plan, world } = this.#scene;
+    return new SimulatedMachine(world, { address: this.address, scanner: plan.scanner });
+  }
+
   #replaceMachine(snapshot?: SimulatedDisk): void {
     this.note(() => (snapshot === undefined ? 'loses its disk' : 'gets the copy of a disk'));
-    this.machine = new SimulatedMachine(this.#scene.world, { address: this.address });
+    this.machine = this.#newMachine();
     if (snapshot === undefined) return;
     this.machine.disk = snapshot.snapshot();
     this.machine.crash('process');
@@ -215,6 +221,14 @@ export class SimulatedNode {
       check(life !== this.#life || this.hasDiskTrouble, () => `the stop failed: ${(error as Error).message}`);
     }
     if (life !== this.#life) return false;
+    const { openHandleCount } = this.machine.disk;
+    check(
+      openHandleCount === 0 ||
+        !this.#scene.has('fewDescriptors') ||
+        this.hasDiskTrouble ||
+        this.#scene.nowMs - sinceMs >= CLOSE_STALL_MS,
+      () => `descriptors: node ${this.nodeId} has stopped with ${openHandleCount} open files`,
+    );
     this.note(() => `stopped after ${(this.#scene.nowMs - sinceMs).toFixed(1)} ms`);
     return true;
   }

@@ -117,7 +117,7 @@ export const restoreOnlyVoter: Episode = async (scene, nodes) => {
 
   await Promise.all(nodes.map((node) => node.stop(true)));
   for (const node of nodes) {
-    const inspection = (await inspect(node.machine.disk))!;
+    const inspection = (await inspect(node.machine.host.disk))!;
     const steps = await surveyRecovery({ directory: 'data', inspection }, [], [], witness.nodeId);
     await applyRecovery(node.machine.host, steps, []);
     node.kill();

@@ -2,6 +2,7 @@
 
 import type { Host } from '../../../src/host/host';
 import type { MemoryPlan } from '../../../src/host/memory-plan';
+import type { Scanner } from '../disk/windows';
 import type { SeededRandom } from '../random';
 import type { Feature } from './features';
 import type { SimulatedNode } from './node';
@@ -95,6 +96,8 @@ export interface Plan {
   readonly episodes?: readonly Episode[];
   /** Adds faults to the host of each process. */
   readonly wrapHost?: (host: Host, node: SimulatedNode, scene: Scene) => Host;
+  /** The disks follow the file rules of Windows, with this virus scanner. */
+  readonly scanner?: Scanner;
   /** The memory plan of each broker, which is checked after every event. No run reaches the limits of the default one. */
   readonly memory?: MemoryPlan;
   readonly seed: number;

@@ -287,6 +287,8 @@ export class IdempotentProducer extends Producer {
     const { scene } = this;
     const unknown: Batch[] = [];
     let sequence = this.#sequences.get(target.ledger) ?? 0;
+    // All batches in the order of their sequences, with the offsets of those that are acknowledged.
+    const offsets = new Map<Batch, number | null>();
     let left = batchCount;
     while (left > 0 || unknown.length > 0) {
       const leader = await this.insist(() => this.leaderOf(target));
@@ -301,13 +303,14 @@ export class IdempotentProducer extends Producer {
         sequence += batch.values.length;
         left--;
         target.ledger.lastBatches.delete(this.#id);
+        offsets.set(batch, null);
         unknown.push(batch);
         sending.push(this.send(leader, target, batch.bytes, -1));
         if (this.random.chance(0.5)) await scene.rest(scene.plan.restMs);
       }
       if (scene.phase !== 'storm') left = 0;
       const outcomes = await Promise.all(sending);
-      if (!this.#settle(target, unknown, outcomes)) return false;
+      if (!this.#settle(target, unknown, outcomes, offsets)) return false;
       if (unknown.length > 0) await scene.rest(20);
     }
     this.#sequences.set(target.ledger, sequence);
@@ -315,14 +318,23 @@ export class IdempotentProducer extends Producer {
   }
 
   /** Removes batches with a known outcome from `unknown`. False: the partition is gone. */
-  #settle(target: Target, unknown: Batch[], outcomes: readonly Outcome[]): boolean {
+  #settle(
+    target: Target,
+    unknown: Batch[],
+    outcomes: readonly Outcome[],
+    offsets: Map<Batch, number | null>,
+  ): boolean {
     const sent = unknown.splice(0);
     const lastKnown = outcomes.findLastIndex(({ errorCode }) => errorCode === ErrorCode.NONE);
-    if (sent.length > 0 && lastKnown === sent.length - 1)
-      target.ledger.lastBatches.set(this.#id, {
-        bytes: sent[lastKnown]!.bytes,
-        baseOffset: outcomes[lastKnown]!.baseOffset,
-      });
+    for (const [at, { baseOffset, errorCode }] of outcomes.entries())
+      if (errorCode === ErrorCode.NONE) offsets.set(sent[at]!, baseOffset);
+    const recent = [...offsets].slice(-IN_FLIGHT_MAX);
+    if (recent.length > 0 && recent.at(-1)![1] !== null) {
+      const stored = recent.flatMap(([{ bytes }, baseOffset]) =>
+        baseOffset === null ? [] : { bytes, baseOffset },
+      );
+      target.ledger.lastBatches.set(this.#id, stored);
+    }
     for (const [at, batch] of sent.entries()) {
       const outcome = outcomes[at]!;
       const { errorCode } = outcome;

@@ -1,7 +1,7 @@
 /** Takes copies of the cluster together with the ledgers, and brings both back. */
 import { BrokerConnectionError, ResponseError } from '../../../src/client/errors';
 import { RescueError } from '../../../src/data-dir/errors';
-import type { PartitionLedger } from '../brokers/ledger';
+import type { PartitionLedger, StoredBatch } from '../brokers/ledger';
 import type { SimulatedNode } from '../brokers/node';
 import type { Episode } from '../brokers/plan';
 import type { Scene } from '../brokers/scene';
@@ -113,9 +113,9 @@ function forgetUnexported(partition: PartitionLedger): void {
   const { batches, hasRetention, lastBatches, startOffsetRequested } = partition;
   for (const offset of batches.keys()) if (offset < startOffsetRequested) batches.delete(offset);
   // No reader may have seen how far retention has come.
-  for (const [producerId, { baseOffset }] of lastBatches)
-    if (baseOffset < startOffsetRequested || hasRetention || partition.mayBeCompacted(baseOffset))
-      lastBatches.delete(producerId);
+  const mayBeGone = ({ baseOffset }: StoredBatch): boolean =>
+    baseOffset < startOffsetRequested || hasRetention || partition.mayBeCompacted(baseOffset);
+  for (const [producerId, stored] of lastBatches) if (stored.some(mayBeGone)) lastBatches.delete(producerId);
 }
 
 /** The cluster is backed up, lost, and restored onto the same nodes. Its clients stay up. */
