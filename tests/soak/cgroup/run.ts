@@ -93,7 +93,16 @@ async function start(brokerCount: number, partitionCount: number, ...args: strin
     timeoutMs: 200_000,
   });
   assert.equal(topics[0]!.errorCode, 0);
-  await leaderPorts();
+  // On this slow core, another broker may win a first election.
+  const isLedByFirst = async (): Promise<boolean> => {
+    const otherCount = (await leaderPorts()).filter((port) => port !== PORT).length;
+    if (otherCount === 0) return true;
+    console.log(`  ${otherCount} partitions move to the first broker`);
+    const election = { electionType: 0, topicPartitions: null, timeoutMs: 60_000 };
+    await request([kafka.ElectLeadersRequest, kafka.ElectLeadersResponse], election);
+    return false;
+  };
+  await waitUntil('the preferred leaders', isLedByFirst, { timeoutMs: 240_000, intervalMs: 2_000 });
   return new Producers(partitionCount);
 }
 
