@@ -47,6 +47,14 @@ test('README.md has the range of the ratios to Kafka on rented volumes', () => {
   expect(readFileSync('README.md', 'utf8')).toContain(`${Math.min(...ratios)} to ${Math.max(...ratios)} of`);
 });
 
+test("README.md has the range of the public suites' ratios to Kafka", () => {
+  const page = readFileSync('docs/reference/performance.md', 'utf8');
+  const rows = page.matchAll(/^\| [^|]+ \| [^|]+ \| \d+ \| \S+ \+ (\S+) s \| \S+ \+ (\S+) s \|/gm);
+  const ratios = [...rows].map(([, ours, theirs]) => number(ours!) / number(theirs!));
+  const [least, most] = [Math.min(...ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(2));
+  expect(readFileSync('README.md', 'utf8')).toContain(`${least} to ${most} of their time on Kafka`);
+});
+
 test('the published results have the scenarios of a headline run', () => {
   expect(Object.keys(results.measured)).toEqual(HEADLINE_SCENARIOS);
 });
