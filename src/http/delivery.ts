@@ -37,20 +37,23 @@ export class Deliveries {
   }
 
   #watchWritten({ headers, socket }: IncomingMessage, listener: (delivery: Delivery) => void): void {
-    const { bytesRead } = socket;
-    const writtenMs = performance.now();
+    this.#watches.get(socket)?.stop();
+    const { bytesRead, destroy } = socket;
     const settled = Promise.withResolvers<void>();
     let isSettled = false;
     let hasArrived = false;
+    let delayedBytesMax: number = DELAYED_ACK.sizeBytes;
     let timer: NodeJS.Timeout | undefined;
+    const delayEnd = setTimeout(() => (delayedBytesMax = 0), DELAYED_ACK.ms).unref();
     const settle = (): void => {
       isSettled = true;
       clearTimeout(timer);
+      clearTimeout(delayEnd);
       settled.resolve();
     };
     const stop = (): void => {
       settle();
-      socket.off('end', onEnd).off('timeout', onEnd).off('error', onEnd);
+      socket.off('end', onEnd).destroy = destroy;
     };
     const poll = (delayMs = 1): void => {
       if (isSettled) return;
@@ -58,24 +61,29 @@ export class Deliveries {
       const sizeBytes = this.#unacknowledgedBytes(socket);
       if (sizeBytes <= 0) settle();
       else timer = setTimeout(poll, delayMs, Math.min(2 * delayMs, POLL_MS_MAX)).unref();
-      const mayBeDelayed =
-        sizeBytes <= DELAYED_ACK.sizeBytes && performance.now() - writtenMs < DELAYED_ACK.ms;
-      if (hasArrived === (isSettled || mayBeDelayed)) return;
-      hasArrived = !hasArrived;
+      const isThere = sizeBytes <= delayedBytesMax;
+      if (hasArrived === isThere) return;
+      hasArrived = isThere;
       listener(hasArrived ? 'arrived' : 'overdue');
     };
-    const onEnd = (error?: Error): void => {
-      // A client that closes with unread data resets the connection, but some proxies reset every one that they no longer need.
-      const isBroken = error === undefined ? this.#unacknowledgedBytes(socket) > 0 : !hasProxyHeader(headers);
+    const end = (isBroken: boolean): void => {
       // A client that has sent another request had read the response.
       if (!isBroken || socket.bytesRead > bytesRead) return poll();
       stop();
       listener('lost');
     };
-    this.#watches.get(socket)?.stop();
+    const onEnd = (): void => end(this.#unacknowledgedBytes(socket) > 0);
     this.#watches.set(socket, { poll, stop });
     // The event `close` would be too late: the client's next request can arrive on another connection before it.
-    socket.prependListener('end', onEnd).prependListener('timeout', onEnd).on('error', onEnd);
+    socket.prependListener('end', onEnd);
+    // So would `error`: the descriptor is closed by then, and the kernel can no longer be asked.
+    socket.destroy = (error) => {
+      if (socket.destroyed) return socket;
+      poll();
+      // A client that closes with unread data resets the connection, but some proxies reset every one that they no longer need.
+      end(!hasArrived || (Boolean(error) && !hasProxyHeader(headers)));
+      return destroy.call(socket, error);
+    };
     // After `Connection: close`, the socket stays until the client closes too. With TLS, the unread alert would cause a reset.
     socket.destroySoon =
       'encrypted' in socket

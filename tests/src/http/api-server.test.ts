@@ -224,6 +224,27 @@ describe('the server', () => {
       expect(events).toEqual(['arrived', 'overdue', 'arrived']);
     });
 
+    test.each<[string, string, (socket: Socket) => void]>([
+      ['a proxy resets its connection', 'via: 1.1 x', reset],
+      [
+        'the server closes its connection',
+        'connection: keep-alive',
+        () => serverSockets[0]!.socket.destroy(),
+      ],
+    ])('is lost if %s before it has arrived', async (_title, header, end) => {
+      end(await requestLarge(header));
+      await waitUntil('the outcome', () => events.length > 0);
+      expect(events).toEqual(['lost']);
+    });
+
+    test('arrives if a proxy resets its connection as soon as it has the last byte', async () => {
+      const socket = await requestLarge('via: 1.1 x');
+      await receive(socket, 'end');
+      reset(socket);
+      await waitUntil('the end of the connection', () => serverSockets.every(({ closed }) => closed));
+      expect(events).toEqual(['arrived']);
+    });
+
     test('is lost if its connection times out', async () => {
       await requestLarge('connection: close', { idleTimeoutMs: 300 });
       await waitUntil('the end of the connection', () => serverSockets.every(({ closed }) => closed));
