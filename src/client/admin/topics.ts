@@ -69,10 +69,6 @@ export async function createTopic(
   return numPartitions < 0 ? topic : { partitions: numPartitions, replicationFactor };
 }
 
-/** The settings that the topic would have, including inherited ones; none if it cannot be created. */
-export const previewConfigs = async (cluster: Cluster, topic: NewTopic) =>
-  (await sendCreateTopics(cluster, [topic], true))[0]!.configs ?? [];
-
 async function sendCreateTopics(cluster: Cluster, topics: readonly NewTopic[], validateOnly: boolean) {
   const connection = await cluster.any();
   const response = await connection.send(

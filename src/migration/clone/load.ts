@@ -33,10 +33,11 @@ import { PartitionReader } from '../common/partition-reader';
 import { concerning } from '../kafka-dir/errors';
 import { listSegments, readBatches, type SegmentFile } from '../kafka-dir/segments';
 import { type ClonedPartition, type ClonedTopic, type Manifest, readManifest } from './manifest';
-import { protectOldRecords } from './old-records';
 
 type Warn = (message: string) => void;
 
+/** A clone's records are old, and must be there in every later test. */
+const KEPT_FOR_EVER = { 'retention.ms': '-1', 'retention.bytes': '-1' } as const;
 const ATTEMPTS = 5;
 
 /**
@@ -58,7 +59,7 @@ export async function loadClone(
   let records = 0;
   try {
     for (const topic of topics) {
-      if (await createIfMissing(cluster, folder, topic)) created.push(topic.name);
+      if (await createIfMissing(cluster, topic)) created.push(topic.name);
       const { length } = (await cluster.topic(topic.name, true)).partitions;
       if (length < topic.partitions.length)
         throw new CopyError(
@@ -85,14 +86,14 @@ export async function loadClone(
 
 async function createIfMissing(
   cluster: Cluster,
-  folder: string,
   { configs, name, partitions }: ClonedTopic,
 ): Promise<boolean> {
   const required =
     name === SCHEMAS_TOPIC_NAME ? SCHEMAS_TOPIC_CONFIGS.map((one) => [one.name, one.value] as const) : [];
-  const settings = new Map([...Object.entries(configs), ...required]);
-  const topic = { name, partitions: partitions.length, replicationFactor: -1, configs: [...settings] };
-  const [result] = await createTopics(cluster, [await protectOldRecords(cluster, folder, topic)]);
+  const settings = new Map([...Object.entries({ ...configs, ...KEPT_FOR_EVER }), ...required]);
+  const [result] = await createTopics(cluster, [
+    { name, partitions: partitions.length, replicationFactor: -1, configs: [...settings] },
+  ]);
   const { error } = result!;
   if (error !== null && error.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw error;
   return error === null;

@@ -1,7 +1,5 @@
 import { stampCrc } from '../../../../protocol/batch';
-import { HELD_RETENTION } from '../../../../src/base/held-retention';
 import { type RunningBroker, startBroker } from '../../../../src/broker/broker';
-import { alterConfigs, ResourceType } from '../../../../src/client/admin/configs';
 import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
 import { partitionKey } from '../../../../src/client/admin/offsets';
 import { deleteRecords } from '../../../../src/client/admin/topics';
@@ -14,7 +12,6 @@ import { loadClone } from '../../../../src/migration/clone/load';
 import { segmentName } from '../../../../src/migration/kafka-dir/segments';
 import { brokerCaller } from '../../../../src/security/principal';
 import { MemoryDisk } from '../../../../storage';
-import { DAY_MS } from '../../../support/aged-records';
 import { lineLogger } from '../../../support/fixtures';
 import { logOf, partitionText } from '../common/source';
 import { create, warn, warnings } from '../kafka-dir/support/work';
@@ -58,13 +55,11 @@ afterAll(() => {
 /** @param text  As `partitionText` prints it. Each batch gets a segment. */
 function load(
   text: string,
-  { hasClients = false, topic = {}, agesDays = [] as readonly number[] } = {},
+  { hasClients = false, topic = {} } = {},
   remains?: Parameters<typeof loadClone>[4],
 ) {
   const [startOffset, endOffset] = text.split(/\.\.| /).map(Number);
-  const batches = logOf(text).map((batch, at) =>
-    at < agesDays.length ? logOf(text, {}, Date.now() - agesDays[at]! * DAY_MS)[at]! : batch,
-  );
+  const batches = logOf(text);
   const partitions = [{ startOffset, endOffset, sizeBytes: Buffer.concat(batches).length }];
   const groups = [
     { group: name, offsets: [{ topic: name, partition: 0, offset: startOffset, metadata: null }] },
@@ -82,7 +77,6 @@ function load(
   );
 }
 
-const HELD = { 'retention.ms': HELD_RETENTION };
 const topicHere = () => broker.services.metadata.image.topicsByName.get(name);
 
 test.each([
@@ -96,51 +90,7 @@ test.each([
   expect(await load(clone)).toEqual({ topics: 0, records: 0, offsets: 0 });
   expect([await partitionText(client, name), warnings]).toEqual([log, []]);
   expect(await committedOffsets(client, name)).toMatchObject([{ offset: 99 }]);
-  expect(Object.fromEntries(topicHere()!.configs)).toEqual(records > 0 ? HELD : {});
-});
-
-describe('a cloned topic', () => {
-  const DAY = { 'retention.ms': String(DAY_MS), 'retention.bytes': '5000' };
-  const APPEND_TIME = { 'message.timestamp.type': 'LogAppendTime' };
-  const COMPACT = { 'cleanup.policy': 'compact' };
-  const loadAged = (configs: object, agesDays: readonly number[]) =>
-    load('0..2 0:a 1:b', { topic: { configs }, agesDays });
-
-  test.each<[object, number[], object]>([
-    [{}, [6, 1], {}],
-    [{}, [8, 1], HELD],
-    [APPEND_TIME, [8, 8], { ...APPEND_TIME, ...HELD }],
-    [COMPACT, [8, 8], COMPACT],
-    [DAY, [8, 0], DAY],
-  ])('with %j and records that are %j days old gets %j', async (configs, agesDays, expected) => {
-    await loadAged(configs, agesDays);
-    expect(Object.fromEntries(topicHere()!.configs)).toEqual(expected);
-  });
-
-  test.each(['topic', 'broker'])(
-    'is refused if the retention of its %s would delete all records',
-    async (owner) => {
-      const write = (operation: 'set' | 'delete') =>
-        alterConfigs(client, { type: ResourceType.broker, name: '' }, [
-          { operation, key: 'log.retention.ms', value: String(DAY_MS) },
-        ]);
-      if (owner === 'broker') await write('set');
-      try {
-        const configs = owner === 'topic' ? DAY : {};
-        const { message } = await loadAged(configs, [3, 2]).catch((error) => error);
-        expect(topicHere()).toBeUndefined();
-        const [, line] = /To keep them, set (.*) in the topic's configs in .*clone\.json$/.exec(message)!;
-        expect(await loadAged({ ...configs, ...JSON.parse(`{${line}}`) }, [3, 2])).toMatchObject({
-          records: 2,
-        });
-        expect(topicHere()!.configs.get('retention.ms')).toBe('-1');
-        // A topic that exists keeps its settings, so nothing is asked.
-        expect(await loadAged(configs, [3, 2])).toMatchObject({ topics: 0 });
-      } finally {
-        await write('delete');
-      }
-    },
-  );
+  expect(Object.fromEntries(topicHere()!.configs)).toEqual({ 'retention.ms': '-1', 'retention.bytes': '-1' });
 });
 
 test.each([

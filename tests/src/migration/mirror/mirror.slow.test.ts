@@ -494,7 +494,7 @@ describe('clone', () => {
       expect([
         await settingOf(here, 'users', 'cleanup.policy'),
         await settingOf(here, 'orders', 'retention.ms'),
-      ]).toEqual(['compact', '86400000']);
+      ]).toEqual(['compact', '-1']);
       expect(await committedOffsets(here.client, 'shop')).toEqual(SHOP);
       // With the id and the sequence of the first producer of the source.
       await write(here, 'orders', 'd=4', 'e=5', 'f=6');
