@@ -43,7 +43,7 @@ function tableSteps(name: string): string[] {
     "2. When it is STOPPED, delete the topics of those tables, but not the outbox's: pyralog topic delete TOPIC",
     '3. Copy its file to rows.json, without "name", and with snapshot.mode=initial_only, slot.name=unused and',
     `   snapshot.include.collection.list=TABLES, without the outbox. Run: ${commandOf('connector apply', 'rows.json', optionWith('--name', copy))}`,
-    `4. Wait until this shows a position, and no longer "snapshot_completed":false in it: ${commandOf('connector describe', copy)}`,
+    `4. Wait until this shows a position, and no longer "last_snapshot_record":false in it: ${commandOf('connector describe', copy)}`,
     `5. Run: ${commandOf('connector delete', copy)} && ${commandOf('connector resume', name, ['--wait'])}`,
     "6. Empty each consumer's copy of those tables, and start it from the beginning.",
   ];
