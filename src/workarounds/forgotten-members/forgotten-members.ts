@@ -16,7 +16,7 @@ import type { ConnectionInfo, Handler, RequestContext } from '../../handlers/com
 import { topicAtArrival } from '../../handlers/common/topics';
 import { mapResponse, type Workaround, type Wrapper, wrapped } from '../workaround';
 import { Member } from './member';
-import { type Committed, withoutOldPositions } from './old-positions';
+import { type Committed, mayRepeatCommits, withoutOldPositions } from './old-positions';
 
 type Result = { readonly errorCode: number };
 type GroupHeartbeat = { readonly groupId: string; readonly memberEpoch: number };
@@ -44,7 +44,7 @@ export class ForgottenMembers implements Workaround {
   readonly #offsetCommit: Wrapper<OffsetCommitRequest, Committed> = (inner, request, context) => {
     const member = this.#members.get(context.connection);
     if (request.generationIdOrMemberEpoch >= 0)
-      return member?.hasOldPositions(context, request.groupId)
+      return member?.hasOldPositions(context, request.groupId) && mayRepeatCommits(context)
         ? withoutOldPositions(request, context, (rest) => this.#commit(inner, rest, context))
         : this.#commit(inner, request, context);
     if (member?.mustRejoin(context, request.groupId) && hasKnownPartition(request, context))

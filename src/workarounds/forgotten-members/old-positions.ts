@@ -13,6 +13,13 @@ export interface Committed {
 }
 type Topic = OffsetCommitRequest['topics'][number];
 
+/**
+ * That library names itself only on its first connection. Those that always do drop their old positions themselves, and
+ * an application of theirs that seeks may rightly commit records of an earlier leader epoch.
+ */
+export const mayRepeatCommits = ({ connection }: RequestContext): boolean =>
+  [undefined, 'platformatic-kafka'].includes(connection.client?.software?.name);
+
 /** Passes to `commit` only the positions that do not name an earlier leader epoch. */
 export function withoutOldPositions(
   request: OffsetCommitRequest,

@@ -1,4 +1,6 @@
 import {
+  ApiVersionsRequest,
+  ApiVersionsResponse,
   errorName,
   JoinGroupRequest,
   JoinGroupResponse,
@@ -158,6 +160,17 @@ describe('the requests of a forgotten member', () => {
       await rejoin(true);
       expect(await commitAsStream(leaderEpoch - 1)).toEqual(['u-0: 6']);
       expect(await commitAsStream(leaderEpoch - 1)).toEqual(['t-0: 5', 'u-0: 6']);
+    });
+
+    test.each([
+      ['platformatic-kafka', ['u-0: 6']],
+      ['apache-kafka-java', ['t-0: 5', 'u-0: 6']],
+      ['librdkafka', ['t-0: 5', 'u-0: 6']],
+    ])('if %s seeks to old records without reading the offsets, it stores %j', async (name, expected) => {
+      const software = { clientSoftwareName: name, clientSoftwareVersion: '1' };
+      await broker.request(ApiVersionsRequest, ApiVersionsResponse, 3, software);
+      await rejoin(true);
+      expect(await commitAsStream(leaderEpoch - 1)).toEqual(expected);
     });
 
     test('a position of the present leader epoch is stored', async () => {
