@@ -78,6 +78,10 @@ export class SocketBuffer {
     this.#sizeBytesMax = Number.isFinite(wantedBytes) ? wantedBytes : systemBytesMax;
   }
 
+  get hasShare(): boolean {
+    return this.#heldBytes > 0;
+  }
+
   /** Counts a read or a write, and returns whether the buffer has grown. */
   carry(bytes: number, nowMs: number): boolean {
     if (this.#isDone || this.sizeBytes >= this.wantedBytes) return false;

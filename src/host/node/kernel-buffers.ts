@@ -18,6 +18,7 @@ import { handleOf, type SocketHandle } from './socket-internals';
 const OPTIONS = {
   SO_SNDBUF: [1, 7],
   SO_RCVBUF: [1, 8],
+  SO_LINGER: [1, 13],
   SO_BUF_LOCK: [1, 72],
   TCP_MAXSEG: [6, 2],
   TCP_WINDOW_CLAMP: [6, 10],
@@ -43,6 +44,8 @@ interface SocketOptions {
   readonly getOption: (handle: SocketHandle | null, option: Option) => number | null;
   /** The written bytes that the peer has not acknowledged; 0 if that is unknown. The end of the stream counts as one. */
   readonly unacknowledgedBytes: (socket: Socket) => number;
+  /** If more than this is unacknowledged, the socket's close will reset the connection, and so free those bytes. */
+  readonly resetAbove: (handle: SocketHandle | null, sizeBytes: number) => void;
 }
 
 interface Kernel extends SocketOptions {
@@ -68,6 +71,9 @@ export function loadSocketOptions(): SocketOptions | null {
     const length = Buffer.from(Uint32Array.of(bytes.length).buffer);
     // It is negative once the socket is closed, when its number may belong to another one.
     const fdOf = (handle: SocketHandle | null): number => handle?.fd ?? -1;
+    const queuedBytes = (handle: SocketHandle | null): number =>
+      ioctl(fdOf(handle), SIOCOUTQ, bytes) === 0 ? integer[0]! : 0;
+    const noLinger = Buffer.from(Int32Array.of(1, 0).buffer);
     return {
       setOption: (handle, option, value) => {
         const [level, name] = OPTIONS[option];
@@ -78,8 +84,11 @@ export function loadSocketOptions(): SocketOptions | null {
         const [level, name] = OPTIONS[option];
         return getsockopt(fdOf(handle), level, name, bytes, length) === 0 ? integer[0]! : null;
       },
-      unacknowledgedBytes: (socket) =>
-        ioctl(fdOf(handleOf(socket)), SIOCOUTQ, bytes) === 0 ? integer[0]! : 0,
+      unacknowledgedBytes: (socket) => queuedBytes(handleOf(socket)),
+      resetAbove: (handle, sizeBytes) => {
+        const [level, name] = OPTIONS.SO_LINGER;
+        if (queuedBytes(handle) > sizeBytes) setsockopt(fdOf(handle), level, name, noLinger, noLinger.length);
+      },
     };
   } catch {
     // The runtime has no such module, or its permission model forbids it.
@@ -136,6 +145,12 @@ export class SocketLimit {
 
   onWrite(sizeBytes: number): void {
     if (this.#send.carry(sizeBytes, this.#kernel.nowMs())) this.#applySend();
+  }
+
+  /** Call it before the socket is dropped. The kernel would keep its unsent data for minutes, while others take its share. */
+  onDropping(): void {
+    if (this.#send.hasShare) this.#kernel.resetAbove(this.#handle, BUFFER_BYTES_MIN);
+    this.onClosed();
   }
 
   /** May be repeated. */

@@ -336,7 +336,7 @@ export class NodeStream implements Stream {
   }
 
   destroy(): void {
-    this.#limit?.onClosed();
+    this.#limit?.onDropping();
     this.#socket.destroy();
   }
 }

@@ -48,11 +48,12 @@ async function listen(socketBuffersBytes: number, buffers: BufferSizes) {
   };
 }
 
+const socketLine = ({ localPort, remotePort }: Stream | Socket): string =>
+  execFileSync('ss', ['-Htmn', `sport = :${localPort} and dport = :${remotePort}`], { encoding: 'utf8' });
+
 /** The receive and the send buffer, in KiB. */
-function sizesOf({ localPort, remotePort }: Stream | Socket): number[] {
-  const text = execFileSync('ss', ['-Htmn', `sport = :${localPort} and dport = :${remotePort}`], {
-    encoding: 'utf8',
-  });
+function sizesOf(socket: Stream | Socket): number[] {
+  const text = socketLine(socket);
   return [/\brb(\d+)/, /\btb(\d+)/].map((pattern) => Number(pattern.exec(text)![1]) / KIB);
 }
 
@@ -81,6 +82,23 @@ withSs('a buffer grows with its traffic, to a share that a closed socket gives b
   idle.stream.liftBufferLimits!();
   expect(Math.min(...sizesOf(idle.stream))).toBeGreaterThan(256);
 });
+
+withSs(
+  'a socket that is dropped leaves no more unsent data in the kernel than the smallest buffer',
+  async () => {
+    const open = await listen(8_000 * KIB, SYSTEM_SIZES);
+    const [small, large] = [await open(), await open()];
+    write(small, 1);
+    write(large, 4_000);
+    for (const { client, stream } of [small, large]) {
+      client.on('error', () => {});
+      stream.destroy();
+    }
+    await Promise.all([small.closed, large.closed]);
+    expect(socketLine(large.stream)).toBe('');
+    expect(Buffer.concat(await small.client.toArray())).toHaveLength(KIB);
+  },
+);
 
 withSs('a buffer that the kernel caps leaves the rest of its share to others', async () => {
   const capKib = (2 * Number(readFileSync('/proc/sys/net/core/wmem_max', 'latin1'))) / KIB;
