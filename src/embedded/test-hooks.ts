@@ -50,11 +50,11 @@ interface TestContext {
 
 /**
  * Only vitest and node:test run these hooks for concurrent tests. Either may leave out the hook that ends a test.
- * Vitest sets a test's state before its afterEach hooks, and its duration after them.
+ * Vitest sets a test's state before its afterEach hooks, and its duration after them. Older versions give a skipped test none.
  */
 const isRunning = ({ diagnostic, signal, task }: TestContext): boolean =>
   diagnostic === undefined
-    ? task?.result !== undefined && task.result.duration === undefined
+    ? task?.result !== undefined && task.result.duration === undefined && task.result.state !== 'skip'
     : signal?.aborted === false;
 
 /** node:test also runs the hooks for subtests, which are parts of their parent. */

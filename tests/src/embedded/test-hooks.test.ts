@@ -122,6 +122,17 @@ describe.each([
     expect(calls).toEqual(['begin', 'reset', 'begin', 'reset']);
   });
 
+  if (runner === 'vitest')
+    test('a test that skips itself, and so gets no duration in vitest 3.0, does not block the next', async () => {
+      const { calls, isolate } = site();
+      const { begin } = isolate();
+      const skipping = { task: { result: { state: 'run' } } };
+      await begin(skipping);
+      skipping.task.result = { state: 'skip' };
+      await begin(start('b').context);
+      expect(calls).toEqual(['begin', 'reset', 'begin', 'reset']);
+    });
+
   if (runner === 'node:test')
     test('a subtest is a part of its parent', async () => {
       const { calls, isolate } = site();
