@@ -46,7 +46,9 @@ export class KafkaGoReaders {
   }
 
   /** Returns whether the Fetch is known to come from a `Reader`. */
-  onFetch({ maxWaitMs, minBytes, topics: [topic] }: FetchRequest, context: RequestContext): boolean {
+  onFetch(request: FetchRequest, context: RequestContext): boolean {
+    const { isolationLevel, maxWaitMs, minBytes } = request;
+    const [topic] = request.topics;
     const asked = topic?.partitions[0];
     if (asked === undefined) return false;
     const { connection } = context;
@@ -58,6 +60,8 @@ export class KafkaGoReaders {
     fetcher.isLikeReader =
       this.#lookUpCounts.get(connection) === LOOK_UP_COUNT &&
       minBytes === 1 &&
+      // Behind an open transaction, a `Reader` takes an early empty response for a broken connection.
+      isolationLevel === 0 &&
       maxWaitMs >= WAIT_MS_MIN &&
       maxWaitMs <= WAIT_MS_MAX;
     return fetcher.isReader;

@@ -152,6 +152,7 @@ describe('a poll of kafka-go', () => {
     ['it has a later deadline', { poll: { maxWaitMs: 9_001 } }],
     ['it has an earlier deadline', { poll: { maxWaitMs: 8_000 } }],
     ['it wants a batch', { poll: { minBytes: 2 } }],
+    ['it reads only committed records', { poll: { isolationLevel: 1 } }],
     ['it began after the committed record', { firstOffset: 1 }],
     ['it has not reached the committed record', { committedOffset: 2 }],
     ['the commit is not of a member', { generation: -1 }],
