@@ -12,16 +12,16 @@ import type { Preset } from './plan';
 import { drawBrokersPlan } from './run';
 import { drawSharePlan } from './share-plan';
 
-/** The sum of the turns is odd, so that two workers get the same mix. */
+/** The sum of the turns is a prime, because workers and the variants of a preset are also chosen by remainders of the seed. */
 const PRESETS: readonly { readonly name: string; readonly turns: number; readonly draw: Preset }[] = [
   { name: 'brokers', turns: 4, draw: drawBrokersPlan },
   { name: 'moves', turns: 1, draw: (seed) => drawBrokersPlan(CHANGING_SEED_MIN + seed) },
   { name: 'shares', turns: 1, draw: drawSharePlan },
-  { name: 'buffers', turns: 4, draw: drawBuffersPlan },
+  { name: 'buffers', turns: 3, draw: drawBuffersPlan },
   { name: 'flood', turns: 2, draw: drawFloodPlan },
   { name: 'space', turns: 2, draw: drawSpacePlan },
   { name: 'copies', turns: 1, draw: drawCopiesPlan },
-  { name: 'operator', turns: 4, draw: drawOperatorPlan },
+  { name: 'operator', turns: 3, draw: drawOperatorPlan },
   { name: 'stops', turns: 2, draw: drawStopsPlan },
   { name: 'shortage', turns: 1, draw: drawShortagePlan },
   { name: 'liveness', turns: 3, draw: drawLivenessPlan },
