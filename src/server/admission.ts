@@ -17,7 +17,7 @@ const TRIAL_SHARE = 1 / 4;
 const TRIAL_MS = 500;
 /** The same when its queue is full. It allows for TLS and SASL on a busy broker, and slows clients that reconnect. */
 const OVERFLOW_TRIAL_MS = 2_000;
-const OVERFLOW_WARNING_INTERVAL_MS = 10_000;
+const WARNING_INTERVAL_MS = 10_000;
 /** This many health checks are served above the broker's limit, each for a limited time. */
 const HEALTH_CHECKS_MAX = 4;
 const HEALTH_CHECK_MS = 10_000;
@@ -64,7 +64,8 @@ export class Admission {
   /** Closed unless their first bytes identify them as brokers. Oldest first. */
   readonly #onTrial = new Map<ConnectionGate, Rejection & { readonly timer: Timer }>();
   readonly #healthChecks = new Map<ConnectionGate, Timer>();
-  #overflowWarnedMs = Number.NEGATIVE_INFINITY;
+  /** When each warning was last logged. */
+  readonly #warnedMs = new Map<string, number>();
 
   /** @param admitted  Called before the first request of a connection starts. */
   constructor(services: Services, admitted: (gate: ConnectionGate) => void) {
@@ -126,7 +127,8 @@ export class Admission {
     const gate = create(isHeld);
     if (isHeld) queue.waiting.add(gate);
     else this.#admit(gate, queue);
-    if (obstacle !== null && obstacle !== RESOLVING) logger.warn(`New connections are queued: ${obstacle}`);
+    if (obstacle !== null && obstacle !== RESOLVING && this.#mayWarn(`queue of ${listenerName}`))
+      logger.warn(`New connections are queued: ${obstacle}`);
     return gate;
   }
 
@@ -261,13 +263,18 @@ export class Admission {
     gate.connection.destroy();
   }
 
+  /** A broker at its limit reaches it again with nearly every new connection, so each warning is repeated only rarely. */
+  #mayWarn(warning: string): boolean {
+    const nowMs = this.#services.host.monotonic.nowMs();
+    if (nowMs - (this.#warnedMs.get(warning) ?? Number.NEGATIVE_INFINITY) < WARNING_INTERVAL_MS) return false;
+    this.#warnedMs.set(warning, nowMs);
+    return true;
+  }
+
   #reject(info: ConnectionInfo, { isOverflow, reason }: Rejection): null {
-    const { counters, host, logger } = this.#services;
+    const { counters, logger } = this.#services;
     counters.connectionsRefused++;
-    if (isOverflow) {
-      if (host.monotonic.nowMs() - this.#overflowWarnedMs < OVERFLOW_WARNING_INTERVAL_MS) return null;
-      this.#overflowWarnedMs = host.monotonic.nowMs();
-    }
+    if (isOverflow && !this.#mayWarn('overflow')) return null;
     const message = `Refusing a connection from ${info.remoteAddress}: ${reason}`;
     const problem = 'too-many-connections';
     this.#services.clientEvents.onClosed(info, { code: problem, reason });

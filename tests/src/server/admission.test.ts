@@ -41,6 +41,19 @@ test('above max.connections of a listener its clients wait, and other listeners 
   expect(rig.lines).toEqual(['New connections are queued: listener.name.outer.max.connections=2 are open']);
 });
 
+test('a queue that keeps filling and emptying is logged once in ten seconds', async () => {
+  const rig = await startServer([quick], { 'max.connections': '1' });
+  let [served] = await connectMany(rig, 9092, 1);
+  for (let second = 0; second < 15; second++) {
+    const [waiting] = await connectMany(rig, 9092, 1);
+    served!.close();
+    await elapse(rig.world, 1_000, 50);
+    expect(waiting!.frames).toHaveLength(1);
+    served = waiting;
+  }
+  expect(rig.lines).toEqual(Array(2).fill('New connections are queued: max.connections=1 are open'));
+});
+
 test('waiting clients are served when the limit is raised', async () => {
   const rig = await startServer([quick], { 'listener.name.plaintext.max.connections': '1' });
   const clients = await connectMany(rig, 9092, 3);
