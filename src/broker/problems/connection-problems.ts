@@ -36,8 +36,8 @@ export const CLOSURES: Readonly<Record<Closure['code'], readonly [cause: string 
     'Give the client the CA of the broker (ssl.truststore.location or ssl.ca.location), and connect to a host name that its certificate has.',
   ],
   'tls-handshake-abandoned': [
-    'The client keeps disconnecting during the TLS handshake, so it probably does not trust the certificate of the broker.',
-    'Give the client the CA of the broker (ssl.ca in KafkaJS), and connect to a host name that its certificate has.',
+    'The client keeps disconnecting during the TLS handshake, so it probably does not trust the certificate of the broker. An overloaded broker has the same effect, because clients stop waiting for it.',
+    'Give the client the CA of the broker (ssl.ca in KafkaJS), and connect to a host name that its certificate has. If the client reports a timeout, reduce the load on the broker instead.',
   ],
   'tls-handshake-failed': [
     null,
