@@ -234,7 +234,7 @@ async function apply(
   if (argv.wait) await refuseIfHalted(connect, name);
   // Connect restarts the tasks only if a setting has changed.
   const isChanged = !isDeepStrictEqual({ ...withStoredSecrets(settings, stored), name }, { ...stored, name });
-  const newStates = argv.wait && isChanged ? await watchStates(session.cluster, name) : undefined;
+  const newStates = argv.wait && isChanged ? await watchStates(session.cluster, name, 'update') : undefined;
   await update(connect, name, settings, stored);
   if (argv.wait) return reportAfterWait(session, connect, { name, newStates }, 'update', [`${name} updated`]);
   return report(session, name, 'update', `${name} updated`);
@@ -247,7 +247,7 @@ const controlWith =
     const connect = await connectOf(session, argv);
     const awaitsRestart = wait && action === 'restart';
     if (awaitsRestart) await refuseIfHalted(connect, name);
-    const newStates = awaitsRestart ? await watchStates(session.cluster, name) : undefined;
+    const newStates = awaitsRestart ? await watchStates(session.cluster, name, 'restart') : undefined;
     await control(connect, name, action);
     if (wait) return reportAfterWait(session, connect, { name, newStates }, action, []);
     return report(session, name, action, `Connect will ${action} ${name}`);
@@ -282,7 +282,7 @@ async function snapshot(session: Session, argv: Named): Promise<unknown> {
     return report(session, name, 'snapshot', `${name} would ${outcome}`);
   }
   if (!argv.yes) throw new ArgumentError('Nothing was changed. To take the snapshot, add --yes');
-  const newStates = argv.wait ? await watchStates(session.cluster, name) : undefined;
+  const newStates = argv.wait ? await watchStates(session.cluster, name, 'restart') : undefined;
   await snapshotAgain(connect, name, options);
   if (argv.wait)
     return reportAfterWait(session, connect, { name, newStates }, 'snapshot', [

@@ -132,6 +132,20 @@ export function statusesIn({ values }: LatestValues): Map<string, ConnectorStatu
   return statuses;
 }
 
+/**
+ * Like `statusesIn`, for the states since a change of the connector's settings. Only the restarted connector passes them on to its
+ * tasks, so a task that has failed before that had the old ones, and is left out.
+ */
+export function statusAfterUpdate(latest: LatestValues, name: string): ConnectorStatus | undefined {
+  const status = statusesIn(latest).get(name);
+  const recordedMs = (key: string): number => latest.values.get(key)?.timestamp ?? 0;
+  const startedMs =
+    status?.own?.state === 'RUNNING' ? recordedMs(`status-connector-${name}`) : Number.POSITIVE_INFINITY;
+  for (const [id, { state }] of status?.tasks ?? [])
+    if (state === 'FAILED' && recordedMs(`status-task-${name}-${id}`) < startedMs) status!.tasks.delete(id);
+  return status;
+}
+
 /** The settings of each connector. */
 export function configsIn({ values }: LatestValues): Map<string, Record<string, string>> {
   const configs = new Map<string, Record<string, string>>();

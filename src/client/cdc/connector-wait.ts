@@ -9,6 +9,7 @@ import {
   positionsIn,
   rootCauseOf,
   type Settings,
+  statusAfterUpdate,
   statusesIn,
 } from './connect-state';
 import { findConnectTopics, type KnownRoles, type Role, readRanges } from './connect-topics';
@@ -61,10 +62,15 @@ async function watchTopics(cluster: Cluster, role: Role) {
 export type NewStates = () => Promise<ConnectorStatus | undefined>;
 
 /** The REST API shows the state from before a restart just like the one after it. Only the status topic tells them apart. */
-export async function watchStates(cluster: Cluster, name: string): Promise<NewStates> {
+export async function watchStates(
+  cluster: Cluster,
+  name: string,
+  change: 'update' | 'restart',
+): Promise<NewStates> {
   const { isFound, read } = await watchTopics(cluster, 'status');
   if (!isFound) throw invalid("Nothing was changed. Waiting needs to read Connect's status topic.");
-  return async () => statusesIn(await read()).get(name);
+  return async () =>
+    change === 'update' ? statusAfterUpdate(await read(), name) : statusesIn(await read()).get(name);
 }
 
 /** Resolves with whether the source has saved a position since the watch began. */

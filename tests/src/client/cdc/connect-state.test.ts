@@ -1,4 +1,4 @@
-import { LatestValues, statusesIn } from '../../../../src/client/cdc/connect-state';
+import { LatestValues, statusAfterUpdate, statusesIn } from '../../../../src/client/cdc/connect-state';
 
 test.each([
   ['RUNNING a 5', 'UNASSIGNED b 4', 'RUNNING'],
@@ -41,4 +41,18 @@ test('a value that is replaced frees its memory', () => {
     return values.isFull;
   };
   expect([...'aab'].map(isFullAfter)).toEqual([false, false, true]);
+});
+
+test.each([
+  ['before the connector has restarted', 'RUNNING', 3, 'FAILED', undefined],
+  ['while the connector restarts', 'UNASSIGNED', 1, 'FAILED', undefined],
+  ['after the connector has restarted', 'RUNNING', 1, 'FAILED', 'FAILED'],
+  ['that is no failure', 'RUNNING', 3, 'RUNNING', 'RUNNING'],
+])('after an update, the state of a task %s', (_, ownState, ownMs, taskState, expected) => {
+  const values = new LatestValues(10_000);
+  const add = (key: string, timestamp: number, state: string) =>
+    values.add({ key: Buffer.from(key), timestamp, value: Buffer.from(JSON.stringify({ state })) });
+  add('status-connector-c', ownMs, ownState);
+  add('status-task-c-0', 2, taskState);
+  expect(statusAfterUpdate(values, 'c')?.tasks.get(0)?.state).toBe(expected);
 });
