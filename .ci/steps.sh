@@ -86,7 +86,7 @@ seeded nightly/faults chaos-storage 900 suites 'npm run -s chaos -- storage' '--
 # Its producers never pause, so nothing runs beside it.
 seeded nightly/rivals chaos-rivals 3000 suites 'npm run -s chaos -- rivals' '--takeovers 200 --replacements 3 --faults 2 --seed 1' '--takeovers 1500 --replacements 18 --pauses 4 --faults 9 --seed $SEED'
 
-seeded nightly/kafkajs chaos-kafkajs 1500 one 'npm run -s chaos -- kafkajs' '--rounds 2 --events restart,kill --proxy' '--rounds 8 && npm run -s chaos -- kafkajs --rounds 4 --proxy'
+seeded nightly/kafkajs chaos-kafkajs 1500 one 'npm run -s chaos -- kafkajs' '--rounds 2 --events restart,kill --proxy' '--rounds 8 && npm run -s chaos -- kafkajs --rounds 8 --proxy'
 step gate correct-programs 900 suites 'npm run -s chaos -- correct-programs'
 
 # It needs both cores: the clients have their default timeouts.
