@@ -19,7 +19,7 @@ export class DuplicateProducer extends Producer {
   readonly #own = new Map<PartitionLedger, { readonly batch: Batch; baseOffset?: number }>();
 
   /** Returns how many batches of other producers it has repeated. @throws errors that `insist` retries */
-  async repeat(target: Target, nodeId: number): Promise<number> {
+  async repeat(target: Target, nodeId: number, producerIdFloor = 0): Promise<number> {
     const { ledger } = target;
     const send = async (bytes: Buffer, baseOffset: number | undefined) => {
       const outcome = await this.send(await this.connect(nodeId), target, bytes, -1);
@@ -38,7 +38,7 @@ export class DuplicateProducer extends Producer {
       const stored = earlier.splice(this.random.below(earlier.length), 1)[0]!;
       const { baseOffset, bytes } = this.random.pick(stored);
       await send(bytes, baseOffset);
-      if (sent === 0) await this.#skipSequence(target, nodeId, stored.at(-1)!.bytes);
+      if (sent === 0) await this.#skipSequence(target, nodeId, stored.at(-1)!.bytes, producerIdFloor);
     }
     // Early expiry goes by the time of arrival, so no timestamp protects a producer from it.
     if (count > 0 || this.scene.plan.fullNodeIds !== undefined) return count;
@@ -52,8 +52,10 @@ export class DuplicateProducer extends Producer {
     return 0;
   }
 
-  async #skipSequence(target: Target, nodeId: number, last: Buffer): Promise<void> {
+  async #skipSequence(target: Target, nodeId: number, last: Buffer, producerIdFloor: number): Promise<void> {
     const [id, epoch] = [producerIdOf(last, 0), producerEpochOf(last, 0)];
+    // A restore has lost the later batches of its producers, so they may skip.
+    if (id < producerIdFloor) return;
     const rows = [{ key: `${this.name}.skipped`, sizeBytes: 0, isTombstone: false }];
     const { bytes } = this.batchOf(target, { id, epoch, sequence: lastSequenceOf(last, 0) + 2 }, rows);
     const outcome = await this.send(await this.connect(nodeId), target, bytes, -1);

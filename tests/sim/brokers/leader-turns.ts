@@ -94,7 +94,11 @@ export class LeaderTurns extends Reader {
         node: nodeId,
         ledger: ledger.partition(topicName, { topicId, index }),
       };
-      const earlierCount = await this.#duplicates.repeat(at, nodeId);
+      const earlierCount = await this.#duplicates.repeat(
+        at,
+        nodeId,
+        node.broker?.services.host.idFloors?.producerId,
+      );
       if (isRebuilt && earlierCount > 0) coverage.occurred('a rebuilt replica detects a duplicate batch');
       await this.#checkLog(at, replica);
     }
