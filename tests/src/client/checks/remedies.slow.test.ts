@@ -65,9 +65,16 @@ async function created(configs: Record<string, string> = {}, topic = newTopic())
 }
 
 /** The handler fails on the value `poison`. */
-async function consume(groupId: string, topic: string, fromBeginning = true): Promise<[Consumer, string[]]> {
+async function consume(
+  groupId: string,
+  topic: string,
+  fromBeginning = true,
+  restartOnFailure = async () => true,
+): Promise<[Consumer, string[]]> {
   const values: string[] = [];
-  const consumer = await connected(kafka.consumer({ groupId, maxWaitTimeInMs: 200 }));
+  const consumer = await connected(
+    kafka.consumer({ groupId, maxWaitTimeInMs: 200, retry: { restartOnFailure } }),
+  );
   await consumer.subscribe({ topic, fromBeginning });
   await consumer.run({
     async eachMessage({ message }) {
@@ -116,10 +123,16 @@ test('a group gets past a poison record that follows a marker and an aborted rec
     await transaction.send({ topic, messages: [{ value }] });
     await (value === 'aborted' ? transaction.abort() : transaction.commit());
   }
-  const [stuck] = await consume(group, topic);
+  // The consumer ends at a crash, because `disconnect` does not stop a restart that has begun.
+  let [mayRestart, hasEnded] = [true, false];
+  await consume(group, topic, true, async () => {
+    hasEnded = !mayRestart;
+    return mayRestart;
+  });
   const command = await commandWhenNoticed('repeated-fetch');
-  await stuck.disconnect();
-  // KafkaJS may have left its group without a word, or may just be restarting.
+  mayRestart = false;
+  await waitUntil('the last crash', () => hasEnded);
+  // KafkaJS may have left its group without a word.
   await waitUntil('the seek', () => paste(command), { intervalMs: 1_000 });
   await paste(command);
   await received((await consume(group, topic))[1], ['last']);
