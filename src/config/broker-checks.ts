@@ -25,6 +25,13 @@ export function checkBrokerTogether(value: (key: string) => string | null): stri
   least(['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'], 1, true);
   least(['log.roll.ms', 'log.roll.hours'], 1, false);
   least(['log.roll.jitter.ms', 'log.roll.jitter.hours'], 0, false);
+  for (const key of ['socket.receive.buffer.bytes', 'socket.send.buffer.bytes']) {
+    const size = integerValue(value(key)!);
+    if (size < 1 && size !== -1)
+      problems.push(
+        `Invalid value ${size} for configuration ${key}: expected -1 (the system chooses) or at least 1`,
+      );
+  }
   const overrides = value('max.connections.per.ip.overrides') ?? '';
   for (const element of listElements(overrides)) {
     if (/^[\w%.:-]+:\d+$/.test(element)) continue;

@@ -225,6 +225,8 @@ test.each([
 test.each([
   ['log.retention.ms', [true, false, true]],
   ['log.roll.ms', [false, false, true]],
+  ['socket.receive.buffer.bytes', [true, false, true]],
+  ['socket.send.buffer.bytes', [true, false, true]],
 ])('%s may be -1, 0 and 1: %j', (key, expected) => {
   const isValid = (value: string) =>
     loadBrokerConfig({ file: null, overrides: new Map([[key, value]]) }).errors === null;
