@@ -1,6 +1,7 @@
 /** The package's entry point loads embedded.ts through the code cache, because each test process would compile it again. */
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
+import { setFastApiCalls } from './base/runtime/v8-internals';
 import { openCodeCache, supportsCodeCache } from './cli/start/code-cache';
 import { nodeVersionProblem } from './cli/start/node-version';
 
@@ -12,14 +13,16 @@ const isLoadedByNode = (): boolean =>
   require.cache?.[__filename] === module &&
   runInThisContext('Object') === Object;
 
-function loadCached(): Embedded {
-  const cache = openCodeCache('embedded');
-  const embedded = cache.load(join(__dirname, 'embedded.js')) as Embedded;
+function load(): Embedded {
+  const cache = isLoadedByNode() && supportsCodeCache() ? openCodeCache('embedded') : null;
+  const embedded: Embedded =
+    cache === null ? require('./embedded') : (cache.load(join(__dirname, 'embedded.js')) as Embedded);
   const { start } = embedded.Broker;
-  // Test runners kill their workers, so the exit would be too late.
   embedded.Broker.start = async (options) => {
     const broker = await start(options);
-    cache.save();
+    // Test runners kill their workers, so the exit would be too late.
+    cache?.save();
+    setFastApiCalls(false);
     return broker;
   };
   return embedded;
@@ -28,5 +31,4 @@ function loadCached(): Embedded {
 const versionProblem = nodeVersionProblem(process.versions);
 if (versionProblem !== null) throw new Error(versionProblem);
 
-export const { Broker, BrokerOptionsError }: Embedded =
-  isLoadedByNode() && supportsCodeCache() ? loadCached() : require('./embedded');
+export const { Broker, BrokerOptionsError }: Embedded = load();

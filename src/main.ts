@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
+import { setFastApiCalls } from './base/runtime/v8-internals';
 import { write } from './cli/commands/output';
 import { bugNotice } from './cli/parse/bug-report';
 import { completionScript } from './cli/parse/completion';
@@ -41,7 +42,19 @@ if (versionProblem !== null) {
 
 const usesCache = supportsCodeCache();
 const clientCache = openCodeCache('client');
-process.once('exit', () => clientCache.save());
+process.once('exit', () => {
+  if (!clientCache.hasMisses) return;
+  // Features were loaded under the current flags, and the first bundle under the defaults.
+  clientCache.save();
+  setFastApiCalls(true);
+  clientCache.save();
+});
+
+async function readyToRun<Side>(loading: Promise<Side>): Promise<Side> {
+  const side = await loading;
+  setFastApiCalls(false);
+  return side;
+}
 
 const loadClient = async <Exports>(bundle: string): Promise<Exports> =>
   clientCache.load(join(__dirname, bundle)) as Exports;
@@ -92,7 +105,7 @@ async function runCommandLine(args: readonly string[]): Promise<void> {
     commandLine.command(
       usage,
       describe,
-      async (command) => (await clientSide()).prepareCommand(nameOf(usage), command as Argv),
+      async (command) => (await readyToRun(clientSide())).prepareCommand(nameOf(usage), command as Argv),
       async (argv) => (await clientSide()).runCommand(nameOf(usage), argv),
     );
   }
@@ -148,7 +161,8 @@ const tool = calledTool([process.argv0, ...process.argv.slice(1)]);
 // Kafka's script takes the file first; any other first argument is handled by the tool.
 const isBroker = tool?.name === 'kafka-server-start' && /^[^-]/.test(tool.words[0] ?? '');
 if (isBroker) void run(['start', ...tool.words]);
-else if (tool !== null) void toolSide().then(({ runKafkaTool }) => runKafkaTool(tool.name, tool.words));
+else if (tool !== null)
+  void readyToRun(toolSide()).then(({ runKafkaTool }) => runKafkaTool(tool.name, tool.words));
 else if (commandArgs.join() === '--version')
   write(`${version}\n`).catch((error: Error) => explain(error, commandArgs));
 else void run(commandArgs);

@@ -11,5 +11,7 @@ buildSync({
 });
 process.once('exit', () => require('node:fs').rmSync(outfile, { force: true }));
 process.setSourceMapsEnabled(true);
+// See `setFastApiCalls`.
+require('node:v8').setFlagsFromString('--no-turbo-fast-api-calls');
 process.argv = [process.argv[0], resolve(file), ...programArguments];
 require(outfile);

@@ -45,6 +45,14 @@ export function freeCompilerJobs(when: 'at once' | 'when idle'): void {
   setCompilerFlags(`--${when === 'at once' ? 'no-' : ''}maglev-destroy-on-background`);
 }
 
+/**
+ * Optimized code calls some of Node's functions, such as `Buffer.copy`, by a shortcut. If a collection during such a call discards
+ * that code, Node 26 aborts with "Lazy deopt after a fast API call with return value is unsupported". So every process that
+ * runs our code turns the shortcut off, once it has loaded its code caches.
+ */
+export const setFastApiCalls = (areOn: boolean): void =>
+  setCompilerFlags(`--${areOn ? '' : 'no-'}turbo-fast-api-calls`);
+
 /** `thorough` also returns the heap's free pages to the system. */
 export type Collector = (extent: 'young' | 'full' | 'thorough') => void;
 

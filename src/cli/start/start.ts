@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { addressText } from '../../../protocol';
 import { isBug } from '../../base/is-bug';
+import { setFastApiCalls } from '../../base/runtime/v8-internals';
 import type { BrokerOptions, RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
 import { CLIENT_TIMING, timingNotice } from '../../config/client-timing';
@@ -89,6 +90,7 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
     levels.setLevel(ROOT_LOGGER, logLevel);
     const service = serviceOf(args, process.env, logger);
     const flags = new V8Flags();
+    flags.add(setFastApiCalls, true)(false);
     if (service !== null) {
       tuneCollector(flags, nodeMemoryPlan(), 1, logger);
       serving([await startService(service, args, process.env, logger)]);

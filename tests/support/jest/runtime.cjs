@@ -4,6 +4,9 @@
 const { Script, runInContext } = require('node:vm');
 const { default: JestRuntime } = require('jest-runtime');
 
+// See `setFastApiCalls`.
+require('node:v8').setFlagsFromString('--no-turbo-fast-api-calls');
+
 /**
  * In Jest's sandbox each use of a global is a call into C++ and through a proxy, which V8 cannot optimise. Constants
  * of the same names hide them from all code in the context. Globals that fake timers replace must not be listed.
