@@ -172,6 +172,12 @@ async function pasteDialogs(twins: Twins, tab: Tab): Promise<void> {
     await twins.repeat(await shownCommand(tab, message), input);
   }
   assert.ok(existsSync(join(twins.folder, 'recording.jsonl')), 'The command has not saved the recording.');
+  // The two brokers check their retention at different times.
+  for (const broker of [twins.clicked, twins.pasted]) {
+    await clientOf(broker).call('test', { command: 'apply-retention', args: {} });
+    const recordsOf = (topic: string) => paste(`pyralog consume ${topic} -e -b ${broker.address}`);
+    assert.deepEqual([await recordsOf('expiring'), await recordsOf('keeping')], ['', 'old\n']);
+  }
 }
 
 async function pasteSchemaChanges(twins: Twins): Promise<void> {
