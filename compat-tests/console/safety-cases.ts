@@ -183,6 +183,7 @@ export const safetyCases: readonly Case[] = [
       await tab.fill('Replicas', '3');
       await tab.page.locator('[name=configs]').fill('retention.ms=1d\nretention.bytes=1GB');
       await tab.click('Create');
+      await tab.click('Continue');
       await tab.sees(
         '.toast',
         'It has 1 replica instead of 3',
