@@ -48,11 +48,6 @@ export const GIVEN_UP_MS = 5_000;
 export const FORGOTTEN_MS = 300_000;
 /** No client still writes to the leader of this long ago: it is twice the default of `metadata.max.age.ms`. */
 export const SETTLED_MS = 600_000;
-/**
- * Only Java's client overtakes a batch that is at another broker, and it has used this version of Produce since 2.4. KafkaJS
- * has an older one. It retries a record without a key in the next partition, so one rejection in each would use up its retries.
- */
-const OVERTAKING_VERSION_MIN = 8;
 const TOPIC_NAME_LENGTH_MAX = 249;
 
 /** Not retriable in the protocol, but librdkafka or Java sends the records again. */
@@ -116,15 +111,16 @@ export class RejectedBatches {
   /**
    * Whether a partition that cannot check the producer's sequence may continue from this batch. If not, the batch
    * needs a retriable error, which the caller reports to `rejected` like any other.
+   *
+   * @param retriesInPlace  False if the client's retry may go to the next partition, so that a rejection in each would use up its retries.
    */
-  mayBegin(batch: SequencedBatch, ledForMs: number, apiVersion: number): boolean {
+  mayBegin(batch: SequencedBatch, ledForMs: number, retriesInPlace: boolean): boolean {
     this.#forgetIfQuiet();
     const known = this.#byProducer.get(keyOf(batch));
     if (known !== undefined) return this.#isFirst(batch.baseSequence, known);
     // An earlier batch may have failed without a trace here. Clients retry from their oldest batch, so one rejection
     // finds out.
-    const mayBeElsewhere =
-      apiVersion >= OVERTAKING_VERSION_MIN && ledForMs < SETTLED_MS && this.#hasOtherBrokers();
+    const mayBeElsewhere = retriesInPlace && ledForMs < SETTLED_MS && this.#hasOtherBrokers();
     return batch.baseSequence === 0 || !(this.#hasOverflowed || mayBeElsewhere);
   }
 

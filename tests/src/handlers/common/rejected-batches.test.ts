@@ -49,7 +49,7 @@ describe('the rule', () => {
       rejections.rejected(batchAt(sequence, others), errorCode);
     /** Does what the handler does with a batch that nothing else rejects. */
     const isAccepted = (sequence: number, others = {}): boolean => {
-      const mayBegin = rejections.mayBegin(batchAt(sequence, others), time.ms, 9);
+      const mayBegin = rejections.mayBegin(batchAt(sequence, others), time.ms, true);
       if (mayBegin) rejections.acknowledged(batchAt(sequence, others));
       else reject(sequence, others, ErrorCode[RETRY]);
       return mayBegin;
@@ -261,14 +261,23 @@ describe('in a cluster', () => {
   });
 
   test('KafkaJS, whose retry may go to another partition, waits only for a batch that was rejected', async () => {
-    expect([await send(1, numbered(40, 20), 7), await send(1, numbered(40, 21), 8)]).toEqual(['NONE', RETRY]);
-    const damaged = numbered(0, 22);
+    // Its batches have the leader epoch 0.
+    const ofKafkaJs = (records: Buffer): Buffer => records.fill(0, 12, 16);
+    expect(await send(1, ofKafkaJs(numbered(40, 20)), 7)).toBe('NONE');
+    const damaged = ofKafkaJs(numbered(0, 22));
     damaged[damaged.length - 1]! ^= 1;
-    expect([await send(1, damaged, 7), await send(1, numbered(1, 22), 7)]).toEqual([
+    expect([await send(1, damaged, 7), await send(1, ofKafkaJs(numbered(1, 22)), 7)]).toEqual([
       'CORRUPT_MESSAGE',
       RETRY,
     ]);
   });
+
+  test.each([4, 7, 8])(
+    'with Produce v%i, another client cannot overtake a batch at another broker',
+    async (version) => {
+      expect(await send(1, numbered(1, 30 + version), version)).toBe(RETRY);
+    },
+  );
 
   test('an expired producer needs a retry only while the leader is new', async () => {
     await cluster.pass(SETTLED_MS);
