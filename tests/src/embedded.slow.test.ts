@@ -352,10 +352,11 @@ describe('as an installed package', () => {
   });
 
   // The tag is a hash of the flags. `pyralog start` changes some of them after garbage collections.
-  test("a load leaves V8's flags as the program has set them", () => {
+  test("a load changes no flag of V8 but that of fast API calls", () => {
     folder.write(
       'flags.cjs',
-      `const { cachedDataVersionTag } = require('node:v8');
+      `const { cachedDataVersionTag, setFlagsFromString } = require('node:v8');
+       setFlagsFromString('--no-turbo-fast-api-calls');
        const tags = new Set([cachedDataVersionTag()]);
        const { Kafka, logLevel } = require('kafkajs');
        (async () => {
