@@ -352,7 +352,7 @@ describe('as an installed package', () => {
   });
 
   // The tag is a hash of the flags. `pyralog start` changes some of them after garbage collections.
-  test("a load changes no flag of V8 but that of fast API calls", () => {
+  test('a load changes no flag of V8 but that of fast API calls', () => {
     folder.write(
       'flags.cjs',
       `const { cachedDataVersionTag, setFlagsFromString } = require('node:v8');
