@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { setFastApiCalls } from './base/runtime/v8-internals';
-import { openCodeCache, supportsCodeCache } from './cli/start/code-cache';
+import { openCodeCache, saveAllCode, supportsCodeCache } from './cli/start/code-cache';
 import { nodeVersionProblem } from './cli/start/node-version';
 
 type Embedded = typeof import('./embedded');
@@ -19,10 +19,11 @@ function load(): Embedded {
     cache === null ? require('./embedded') : (cache.load(join(__dirname, 'embedded.js')) as Embedded);
   const { start } = embedded.Broker;
   embedded.Broker.start = async (options) => {
+    // Code that is optimized during a long start would keep its fast calls.
+    setFastApiCalls(false);
     const broker = await start(options);
     // Test runners kill their workers, so the exit would be too late.
-    cache?.save();
-    setFastApiCalls(false);
+    if (cache !== null) saveAllCode(cache);
     return broker;
   };
   return embedded;

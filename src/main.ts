@@ -15,7 +15,7 @@ import { commandAt, nameOf, type Outline } from './cli/parse/outline';
 import { removeMarks, withMarkedNames, withoutMarks } from './cli/parse/separator';
 import { explained, valueError } from './cli/parse/usage-errors';
 import { readPlainStart } from './cli/start/arguments';
-import { openCodeCache, supportsCodeCache } from './cli/start/code-cache';
+import { openCodeCache, saveAllCode, supportsCodeCache } from './cli/start/code-cache';
 import { nodeVersionProblem } from './cli/start/node-version';
 import { type ServiceArguments, serviceCommands } from './cli/start/service-arguments';
 import {
@@ -42,13 +42,7 @@ if (versionProblem !== null) {
 
 const usesCache = supportsCodeCache();
 const clientCache = openCodeCache('client');
-process.once('exit', () => {
-  if (!clientCache.hasMisses) return;
-  // Features were loaded under the current flags, and the first bundle under the defaults.
-  clientCache.save();
-  setFastApiCalls(true);
-  clientCache.save();
-});
+process.once('exit', () => saveAllCode(clientCache));
 
 async function readyToRun<Side>(loading: Promise<Side>): Promise<Side> {
   const side = await loading;

@@ -11,6 +11,7 @@ import { dirname, join } from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';
 import { Script } from 'node:vm';
 import { threadId } from 'node:worker_threads';
+import { setFastApiCalls } from '../../base/runtime/v8-internals';
 import { privateFolder } from './private-folder';
 
 // Taken at load: a test that embeds the broker may replace them with mocks.
@@ -174,5 +175,14 @@ export const supportsCodeCache = (): boolean =>
     process.versions.deno ||
     __filename === process.execPath
   );
+
+/** For a process that has turned off the fast API calls after loading its first bundle, and changes no other flag. */
+export function saveAllCode(cache: CodeCache): void {
+  cache.save();
+  if (!cache.hasMisses) return;
+  setFastApiCalls(true);
+  cache.save();
+  setFastApiCalls(false);
+}
 
 export const openCodeCache = (role: string): CodeCache => new CodeCache(() => privateFolder(tmpdir()), role);
