@@ -110,6 +110,7 @@ async function partsOf(connect: Connect, name: string, newStates: NewStates | un
   const partOf = (label: string, { state, trace }: Omit<TaskStatus, 'id'>, recordedState?: string) => ({
     label,
     trace,
+    hasFailed: state === 'FAILED',
     state: newStates === undefined || recordedState === state ? state : null,
   });
   return [
@@ -134,6 +135,10 @@ export async function waitForState(connect: Connect, name: string, goal: Goal): 
   // A worker may not know a new connector at once.
   let stored: Settings | undefined;
   const settings = async () => (stored ??= withoutNulls(await storedSettingsOf(connect, name)));
+  const failureOf = async ({ label, trace }: { label: string; trace?: string | null | undefined }) => {
+    const cause = trace ? `: ${rootCauseOf(maskerOf(await settings())(trace))}` : '';
+    return new ConnectError('conflict', `${label} has failed${cause}`);
+  };
   for (; ; await pause(POLL_MS)) {
     const isDelivering = await hasSaved?.();
     const parts = await partsOf(connect, name, newStates);
@@ -150,11 +155,11 @@ export async function waitForState(connect: Connect, name: string, goal: Goal): 
       if (nowMs - sinceMs >= REPORTED_MS && !sendsHeartbeats(await settings())) return 'state';
       if (kindOf(await settings()) === 'source') hasSaved ??= await goal.watchPositions();
     }
-    if (failed !== undefined && (isSteady || nowMs >= endMs)) {
-      const cause = failed.trace ? `: ${rootCauseOf(maskerOf(await settings())(failed.trace))}` : '';
-      throw new ConnectError('conflict', `${failed.label} has failed${cause}`);
-    }
+    if (failed !== undefined && isSteady) throw await failureOf(failed);
     if (nowMs < endMs) continue;
+    // Connect restarts no failed task by itself, so a failure that seemed to precede the change is the result.
+    const lasting = parts.find(({ hasFailed }) => hasFailed);
+    if (lasting !== undefined) throw await failureOf(lasting);
     const what = isReached
       ? `Connect reports ${name} as running, but no record or heartbeat of it was seen`
       : other === undefined

@@ -130,3 +130,13 @@ test.each([
   expect(await wait({ newStates }).catch((error: Error) => error.message)).toBe(expected);
   expect(requestCount).toBeGreaterThan(22);
 });
+
+test.each([
+  ['FAILED', 'Task 0 of c has failed: Denied: [hidden]'],
+  ['RUNNING', 'Task 0 of c is not yet restarted after 120 s'],
+])('a task that stays %s without a new state', async (state, message) => {
+  respond = () => status(state);
+  const newStates = async () => ({ ...recorded(state), tasks: new Map() });
+  await expect(wait({ newStates })).rejects.toThrow(message);
+  expect(requestCount).toBe(120);
+});
