@@ -111,16 +111,14 @@ export class RejectedBatches {
   /**
    * Whether a partition that cannot check the producer's sequence may continue from this batch. If not, the batch
    * needs a retriable error, which the caller reports to `rejected` like any other.
-   *
-   * @param retriesInPlace  False if the client's retry may go to the next partition, so that a rejection in each would use up its retries.
    */
-  mayBegin(batch: SequencedBatch, ledForMs: number, retriesInPlace: boolean): boolean {
+  mayBegin(batch: SequencedBatch, ledForMs: number): boolean {
     this.#forgetIfQuiet();
     const known = this.#byProducer.get(keyOf(batch));
     if (known !== undefined) return this.#isFirst(batch.baseSequence, known);
     // An earlier batch may have failed without a trace here. Clients retry from their oldest batch, so one rejection
     // finds out.
-    const mayBeElsewhere = retriesInPlace && ledForMs < SETTLED_MS && this.#hasOtherBrokers();
+    const mayBeElsewhere = ledForMs < SETTLED_MS && this.#hasOtherBrokers();
     return batch.baseSequence === 0 || !(this.#hasOverflowed || mayBeElsewhere);
   }
 

@@ -49,7 +49,7 @@ describe('the rule', () => {
       rejections.rejected(batchAt(sequence, others), errorCode);
     /** Does what the handler does with a batch that nothing else rejects. */
     const isAccepted = (sequence: number, others = {}): boolean => {
-      const mayBegin = rejections.mayBegin(batchAt(sequence, others), time.ms, true);
+      const mayBegin = rejections.mayBegin(batchAt(sequence, others), time.ms);
       if (mayBegin) rejections.acknowledged(batchAt(sequence, others));
       else reject(sequence, others, ErrorCode[RETRY]);
       return mayBegin;
