@@ -2,12 +2,14 @@
 
 import { HELD_RETENTION } from '../../base/held-retention';
 import { alterConfigs, DEFAULT_CONFIG, describeConfigs, ResourceType } from '../admin/configs';
+import { listOffsets } from '../admin/offsets';
 import type { Cluster } from '../cluster';
 
 type Warn = (message: string) => void;
 
 export interface OldRecord {
   readonly topic: string;
+  readonly timestamp: number;
   readonly ageMs: number;
   /** The topic from which the record was read, which may be in another cluster. */
   readonly source?: string | undefined;
@@ -26,7 +28,7 @@ export function maybeKeepOldRecord(cluster: Cluster, record: OldRecord, warn: Wa
 
 async function maybeKeep(
   cluster: Cluster,
-  { ageMs, isTopicNew, source, topic }: OldRecord,
+  { ageMs, isTopicNew, source, timestamp, topic }: OldRecord,
   warn: Warn,
 ): Promise<string | null> {
   const resource = { type: ResourceType.topic, name: topic };
@@ -39,10 +41,10 @@ async function maybeKeep(
   const retentionMs = timeRetentionOf(configs);
   if (ageMs <= retentionMs) return null;
   const isDefault = setting('retention.ms').source === DEFAULT_CONFIG && !(await hasStatedRetention(cluster));
-  const [ofSource] =
+  const ofSource =
     source === undefined || source === topic
-      ? []
-      : await describeConfigs(cluster, [{ ...resource, name: source }]).catch(() => []);
+      ? undefined
+      : await configsOfOriginal(cluster, source, timestamp).catch(() => undefined);
   // A copy keeps no more than its original.
   if (isDefault && (ofSource === undefined || ageMs <= timeRetentionOf(ofSource)) && (await isTopicNew())) {
     const own = ofSource?.find(({ synonyms }) => synonyms[0]?.name === 'retention.ms')?.value;
@@ -54,6 +56,15 @@ async function maybeKeep(
     `the record is older than retention.ms=${retentionMs} of ${topic}, so retention may delete it within minutes. Give the topic retention.ms=-1 to keep it`,
   );
   return null;
+}
+
+/** A topic with the source's name may be unrelated, or created since. It is the original only if it has a record of that millisecond. */
+async function configsOfOriginal(cluster: Cluster, name: string, timestamp: number) {
+  const [topic] = (await cluster.describe([name])).topics;
+  const from = await listOffsets(cluster, topic!, timestamp);
+  const after = await listOffsets(cluster, topic!, timestamp + 1);
+  if (![...from].some(([partition, offset]) => offset !== after.get(partition))) return undefined;
+  return (await describeConfigs(cluster, [{ type: ResourceType.topic, name }]))[0];
 }
 
 /** The age at which a topic deletes a record by the timestamp that its producer gave it. Infinite if it never does. */
