@@ -46,6 +46,7 @@ export const consumerGroupHeartbeat: Handler<ConsumerGroupHeartbeatRequest, Resp
       clientId,
       clientHost,
       canLackMemberId: header.apiVersion === 0,
+      needsAssignment: context.needsAssignment,
       seesTopic: (name: string) => permissions.sees(Operation.describe, Resource.topic, name),
     };
     // Most heartbeats write nothing and complete synchronously.

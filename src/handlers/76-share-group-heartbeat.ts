@@ -27,7 +27,7 @@ export const shareGroupHeartbeat: Handler<ShareGroupHeartbeatRequest, Response> 
     return {
       response: delayed((respond) => {
         context.broker.groups.share.heartbeat(
-          { ...request, ...groupClient(context) },
+          { ...request, ...groupClient(context), needsAssignment: context.needsAssignment },
           respond((response) => {
             const topicPartitions = [...(response.assignment ?? [])].map(([topicId, partitions]) => ({
               topicId,

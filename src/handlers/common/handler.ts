@@ -201,6 +201,8 @@ export interface RequestContext {
   readonly sequenceReuse?: SequenceReuse;
   /** Called before TxnOffsetCommit writes to this partition without asking the transaction's coordinator. A workaround sets it. */
   readonly onUnverified?: (partition: Partition) => void;
+  /** The response to a heartbeat includes the member's assignment, even if it has not changed. A workaround sets it. */
+  readonly needsAssignment?: boolean;
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Tells `AwaitedOffsets` when librdkafka announces the offsets of a transaction, and when they reach their group. Also keeps its
- * heartbeats from timing out.
+ * group members from missing an assignment.
  */
 import {
   type AddOffsetsToTxnRequest,
@@ -79,14 +79,17 @@ const txnOffsetCommit: Wrapper<TxnOffsetCommitRequest> = (inner, request, contex
   return inner.handle(request, { ...context, onUnverified });
 };
 
-/** librdkafka takes the interval as the timeout of its next heartbeat, and drops the connection if a busy broker misses that. */
+/**
+ * librdkafka takes the interval as the timeout of its next heartbeat, and drops the connection if a busy broker misses that. It also
+ * discards a response that arrives while it unsubscribes. In neither case does it ask for its assignment again.
+ */
 const heartbeat =
   (
     type: 'consumer' | 'share',
   ): Wrapper<{ readonly groupId: string }, { readonly heartbeatIntervalMs: number }> =>
   (inner, request, context) => {
-    const handled = inner.handle(request, context);
-    if (!isLibrdkafka(context.connection.client?.software?.name)) return handled;
+    if (!isLibrdkafka(context.connection.client?.software?.name)) return inner.handle(request, context);
+    const handled = inner.handle(request, { ...context, needsAssignment: true });
     const { config, metadata } = context.broker;
     const settings = { config, image: () => metadata.image };
     const usualMs = groupSetting(settings, request.groupId, `${type}.heartbeat.interval.ms`);

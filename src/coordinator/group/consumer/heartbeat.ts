@@ -93,7 +93,8 @@ function stay(
     request.rebalanceTimeoutMs !== -1 &&
     (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) &&
     request.topicPartitions !== null;
-  const isTold = memberEpoch === 0 || isWhole || !sameOwned(before.assigned, member.assigned);
+  const isTold =
+    memberEpoch === 0 || isWhole || request.needsAssignment || !sameOwned(before.assigned, member.assigned);
   return {
     records,
     response: {

@@ -24,6 +24,8 @@ export interface ConsumerHeartbeat extends GroupClient {
     | null;
   /** Version 0: the broker chooses an id for a new member that has none. */
   readonly canLackMemberId: boolean;
+  /** The member may have missed the response with its assignment. */
+  readonly needsAssignment?: boolean | undefined;
   /** A regular expression matches only topics that the member is authorized to see. */
   seesTopic(name: string): boolean;
 }

@@ -139,6 +139,7 @@ function stay(
   const isTold =
     memberEpoch === 0 ||
     request.subscribedTopicNames !== null ||
+    request.needsAssignment ||
     !sameAssignment(before.assigned, member.assigned);
   const answer = {
     errorCode: ErrorCode.NONE,

@@ -11,6 +11,8 @@ export interface ShareHeartbeat extends GroupClient {
   readonly memberEpoch: number;
   readonly rackId: string | null;
   readonly subscribedTopicNames: readonly string[] | null;
+  /** The member may have missed the response with its assignment. */
+  readonly needsAssignment?: boolean | undefined;
 }
 
 export interface ShareHeartbeatResponse {
