@@ -118,7 +118,8 @@ function withDefaultHost(args: StartArguments): StartArguments {
   // The other ports follow the listeners, which are all on loopback.
   if (overridesIn(override).get('listeners')) return { ...args, override };
   // Each client is told the address that has worked for it, since `localhost` may not.
-  return { ...args, host, override: ['advertised.listeners=PLAINTEXT://:0', ...override] };
+  if (host === 'localhost') override.unshift('advertised.listeners=PLAINTEXT://:0');
+  return { ...args, host, override };
 }
 
 /** `--demo` opens the registry on its usual port, or on a free one with `--port 0`. */

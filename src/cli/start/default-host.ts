@@ -44,8 +44,9 @@ export function defaultHostOf(
     .flatMap((key) => listElements(settings.get(key) ?? ''))
     .filter(Boolean);
   if (!addresses.map(hostOf).every(namesThisMachine)) return null;
-  // `localhost` does not cover an address such as 127.0.0.2, at which clients will look for this node.
+  // `localhost` does not cover an address such as 127.0.0.2. Where one occurs, the nodes differ in their hosts, so each needs its own.
+  if (!addresses.some((address) => /^127\.(?!0\.0\.1$)[\d.]+$/.test(hostOf(address)))) return 'localhost';
   const voter = `${settings.get('node.id') ?? settings.get('broker.id') ?? 1}@`;
   const own = addresses.find((address) => address.includes('://') || address.startsWith(voter)) ?? '';
-  return /^127\.(?!0\.0\.1$)[\d.]+$/.test(hostOf(own)) ? hostOf(own) : 'localhost';
+  return /^127\.[\d.]+$/.test(hostOf(own)) ? hostOf(own) : '127.0.0.1';
 }

@@ -86,6 +86,12 @@ test.each<[Settings, string]>([
   expect(hostsOf(startWith('', settings)[0]!.config)).toMatchObject({ 9092: host, admin: 'localhost' });
 });
 
+test.each([1, 2])('beside a voter on 127.0.0.2, node %i advertises the address that it listens on', (id) => {
+  const settings = { 'node.id': `${id}`, 'controller.quorum.voters': '1@127.0.0.1:9093,2@127.0.0.2:9093' };
+  const { advertisedListeners, listeners } = startWith('', settings)[0]!.config;
+  expect(advertisedListeners ?? listeners).toMatchObject([{ host: `127.0.0.${id}` }]);
+});
+
 test.each([
   ['localhost', 'localhost'],
   ['one', ''],
