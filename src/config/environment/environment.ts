@@ -198,8 +198,9 @@ function withLoginFile(image: ImageSettings, sources: ContainerSources): ImageSe
   };
 }
 
-/** Matches setting names such as `log.dirs`. Only one relevant name has no dot. */
-const settingPattern = /(?:configuration )?(?<![\w.:/@-])([a-z]\w*(?:[.-]\w+)+|listeners)(?![\w-]|\.\w|:\d)/g;
+/** Matches setting names such as `log.dirs`. Only one relevant name has no dot. `--override` takes no variable. */
+const settingPattern =
+  /(?:configuration )?(?<![\w.:/@-]|--override '?)([a-z]\w*(?:[.-]\w+)+|listeners)(?![\w-]|\.\w|:\d)/g;
 
 function inVariables(
   message: string,

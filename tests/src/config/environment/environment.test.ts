@@ -76,6 +76,13 @@ test('the setting of a file or of the command line keeps its name in messages', 
   );
 });
 
+test('an override in a suggested command keeps the name of its setting', () => {
+  const { named } = readEnvironment(sourcesOf(['KAFKA_NODE_ID=1']), 'apache');
+  const command =
+    "pyralog start --env --override node.id=2 --override 'controller.quorum.voters=2@[::1]:9093'";
+  expect(named(`node.id=2: ${command}`)).toBe(`KAFKA_NODE_ID=2: ${command}`);
+});
+
 test('a message about users names the variables that could set them', () => {
   const { named } = readEnvironment(sourcesOf(['KAFKA_LISTENERS=SASL_SSL://:9092']), 'apache');
   const keys = 'listener.name.sasl_ssl.plain.sasl.jaas.config, or java.security.auth.login.config';
