@@ -92,7 +92,9 @@ export class StreamsRivals implements Scenario {
       const number = this.#paymentCount++;
       const [key, value] = [Buffer.from(`${number % ACCOUNTS}/${number}`), Buffer.from(`${number}`)];
       const producer = producers[(number % ACCOUNTS) % PARTITIONS]!;
-      await persist(() => producer.write([{ timestamp: Date.now(), key, value }]));
+      // Only the same list counts as a retry.
+      const records = [{ timestamp: Date.now(), key, value }];
+      await persist(() => producer.write(records));
       await pause(PAYMENT_INTERVAL_MS);
     }
     await cluster.close();
