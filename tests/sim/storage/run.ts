@@ -272,6 +272,13 @@ function reopen(world: StorageWorld, interrupts: boolean): void {
     openUntilOpen(world);
     return;
   }
+  // A sync that failed under the last faults can be reported after their end. The world has checked that cause.
+  if (outcome !== null && outcome.message === world.failure) {
+    world.crash('power');
+    openUntilOpen(world);
+    reopen(world, interrupts);
+    return;
+  }
   check(outcome === null, () => `close failed: ${outcome?.message}`);
   check(world.unanswered === 0, () => `closed with ${world.unanswered} questions open`);
   check(world.disk.openHandleCount === 0, () => `closed with ${world.disk.openHandleCount} files open`);
