@@ -51,6 +51,9 @@ export const javaAdminSuite: Suite = {
 /** Kafka's tools for transactions, and Kafka Streams with exactly-once processing. */
 export const javaTransactionsSuite: Suite = {
   name: 'java-transactions',
+  expectedProblems: {
+    'open-transaction': 'it halts Kafka Streams within a transaction',
+  },
   programs: ['java', 'mvn'],
   timeoutMs: 1_200_000,
   prepare: () => fetchJars('java'),

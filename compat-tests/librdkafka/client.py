@@ -183,7 +183,7 @@ def read_committed():
 @case
 def watermarks():
     """get_watermark_offsets and offsets_for_times"""
-    topic = create("watermarks")
+    topic = create("watermarks", config={"retention.ms": "-1"})
     client = producer(acks="all")
     for at in range(20):
         client.produce(topic, value=b"v", partition=0, timestamp=1_700_000_000_000 + at * 100)

@@ -300,7 +300,7 @@ def stale_generation():
 @case
 def positions_in_group():
     """seek, pause and resume, position and offsets_for_times inside a group"""
-    topic = create("group-seek")
+    topic = create("group-seek", config={"retention.ms": "-1"})
     client = producer(acks="all")
     for at in range(20):
         client.produce(topic, value=b"%d" % at, partition=0, timestamp=1_700_000_000_000 + at * 1_000)
