@@ -10,7 +10,6 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { jarFolder } from '../../compat-tests/jvm';
 import { runOk } from '../../compat-tests/process';
-import { sampleValues } from '../../src/config/sample-values';
 import { fetchKafka, formatKafka, randomId } from '../differential/peer';
 import { Client, range } from '../soak/year/client';
 import { ContainerProcess, NODE_IMAGE } from '../soak/year/container';
@@ -96,7 +95,9 @@ async function start(broker: string, folder: string): Promise<ContainerProcess> 
     'controller.listener.names=CONTROLLER',
     `controller.quorum.bootstrap.servers=${controller}`,
     `log.dirs=${folder}/data`,
-    ...[...sampleValues].map((entry) => entry.join('=')),
+    'offsets.topic.replication.factor=1',
+    'transaction.state.log.replication.factor=1',
+    'transaction.state.log.min.isr=1',
   ];
   writeFileSync(file, settings.join('\n'));
   await formatKafka([file], randomId(), [controller]);
