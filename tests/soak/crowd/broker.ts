@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { container, engine } from '../../../compat-tests/containers/engine';
 import { BrokerProcess } from '../../support/broker-process';
 import { certificatePath } from '../../support/certificates';
-import { ContainerProcess, NODE_IMAGE } from '../year/container';
+import { AS_IN_IMAGE, ContainerProcess, NODE_IMAGE } from '../year/container';
 
 export interface BrokerOptions {
   readonly folder: string;
@@ -18,8 +18,6 @@ export interface BrokerOptions {
   readonly node: string;
   readonly ports: { readonly plain: number; readonly tls: number };
 }
-
-const AS_IN_IMAGE = ['sh', '-c', '. docker/tune-malloc.sh; tune_malloc /sys/fs/cgroup; exec "$@"', 'sh'];
 
 export class CrowdBroker {
   readonly process: BrokerProcess;

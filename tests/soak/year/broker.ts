@@ -7,7 +7,7 @@ import { buildSync } from 'esbuild';
 import { BrokerProcess } from '../../support/broker-process';
 import { freePorts } from '../../support/ports';
 import { Client } from './client';
-import { ContainerProcess } from './container';
+import { AS_IN_IMAGE, ContainerProcess } from './container';
 import type { PreloadSettings, Reading } from './preload';
 
 export interface AgingBrokerOptions {
@@ -71,6 +71,7 @@ export class AgingBroker {
       ...this.#options.overrides.flatMap((setting) => ['--override', setting]),
     ];
     const command = [
+      ...(image === null ? [] : AS_IN_IMAGE),
       'env',
       // The image has its code cache built in, while a new container of Node would write one at each start.
       ...(image === null ? [] : ['NODE_DISABLE_COMPILE_CACHE=1']),

@@ -6,6 +6,14 @@ import { BrokerProcess, type ExitStatus } from '../../support/broker-process';
 
 export const NODE_IMAGE = 'docker.io/library/node:26-bookworm-slim';
 
+/** Runs the following command with the allocators' settings of Pyralog's image. */
+export const AS_IN_IMAGE = [
+  'sh',
+  '-c',
+  '. docker/tune-malloc.sh; tune_malloc /sys/fs/cgroup; exec "$@"',
+  'sh',
+];
+
 export interface ContainerOptions {
   readonly image: string;
   readonly memoryMib: number;
