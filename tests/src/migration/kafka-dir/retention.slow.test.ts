@@ -6,6 +6,7 @@ import { logRanges } from '../../../../src/client/admin/offsets';
 import { createTopic, deleteTopics, describeTopicConfig } from '../../../../src/client/admin/topics';
 import { checkCluster } from '../../../../src/client/checks/check-cluster';
 import { maybeKeepOldRecord } from '../../../../src/client/produce/old-records';
+import { Producer } from '../../../../src/client/produce/producer';
 import { exportKafka, importKafka } from '../../../../src/migration/kafka-dir/bundle/kafka-dir';
 import { SeededRandom } from '../../../sim/random';
 import { runCommand } from '../../../support/admin-broker';
@@ -173,9 +174,22 @@ test.each<[original: Values | null, first: string, later: string]>([
   [{ 'retention.ms': '9000000000' }, '9000000000 delete', '9000000000 delete'],
 ])('the copy of an old record from a topic with %j gets %s, and then %s', async (original, first, later) => {
   const site = await start('data');
-  if (original !== null) await create(site, 'original', original);
+  const ageMs = 20 * DAY_MS;
+  const timestamp = Date.now() - ageMs;
+  if (original !== null) {
+    await create(site, 'original', original);
+    const producer = new Producer(site.cluster, {
+      topic: 'original',
+      partition: 0,
+      acks: -1,
+      compression: 0,
+      allowAutoTopicCreation: false,
+    });
+    await producer.start();
+    await producer.write([{ timestamp, key: null, value: null }]);
+  }
   await create(site, 't');
-  const record = { topic: 't', source: 'original', ageMs: 20 * DAY_MS, isTopicNew: async () => true };
+  const record = { topic: 't', source: 'original', timestamp, ageMs, isTopicNew: async () => true };
   await maybeKeepOldRecord(site.cluster, record, () => {});
   expect(await settingsOf(site)).toBe(first);
   await site.stop();
