@@ -9,6 +9,10 @@ import { Walks } from './walk';
 const equal = {
   'group.initial.rebalance.delay.ms': 0,
   'offsets.topic.num.partitions': 2,
+  // Unless they are set, these depend on the time since a group's last change.
+  'group.consumer.heartbeat.interval.ms': 5_000,
+  'group.share.heartbeat.interval.ms': 5_000,
+  'group.streams.heartbeat.interval.ms': 5_000,
   // Walks write records of other years, and may last longer than the first look at retention is away.
   'log.initial.task.delay.ms': 86_400_000,
 };
