@@ -31,6 +31,7 @@ test.each([
   ['a broker', 'dist/pyralog.js start --memory --port 0 --admin-port -1 --exit-with-stdin'.split(' ')],
   ['a command', ['dist/pyralog.js', 'log', 'verify', join(folder, 'missing')]],
   ['an embedded broker', ['-e', 'require("./dist").Broker.start().then((broker) => broker.stop())']],
+  // Exiting at once runs the provocation while the start is still pending.
   ['an embedded broker that is starting', ['-e', 'require("./dist").Broker.start(); process.exit()']],
 ])('%s', (_, args) => {
   const { stderr } = spawnSync(process.execPath, [...FLAGS, '-r', preload, ...args], { encoding: 'utf8' });
