@@ -1,9 +1,7 @@
 /** JSON Web Tokens made without the library that verifies them, so that they can be malformed. */
-import { createPublicKey, type KeyObject, sign } from 'node:crypto';
+import { type KeyObject, sign } from 'node:crypto';
 
-/** Exports a copy: Node 20 deadlocks if it collects the job that generated a key while it exports that key as a JWK. */
-export const jwkOf = (publicKey: KeyObject) =>
-  createPublicKey(publicKey.export({ format: 'pem', type: 'spki' })).export({ format: 'jwk' });
+export const jwkOf = (publicKey: KeyObject) => publicKey.export({ format: 'jwk' });
 
 export const jwtPart = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
