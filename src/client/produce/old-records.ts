@@ -45,10 +45,11 @@ async function maybeKeep(
     source === undefined || source === topic
       ? undefined
       : await configsOfOriginal(cluster, source, timestamp).catch(() => undefined);
-  // A copy keeps no more than its original.
-  if (isDefault && (ofSource === undefined || ageMs <= timeRetentionOf(ofSource)) && (await isTopicNew())) {
+  // A copy keeps what its original keeps. This record may be past that, because retention deletes only whole segments.
+  const neededMs = ofSource === undefined ? Number.POSITIVE_INFINITY : timeRetentionOf(ofSource);
+  if (isDefault && neededMs > retentionMs && (await isTopicNew())) {
     const own = ofSource?.find(({ synonyms }) => synonyms[0]?.name === 'retention.ms')?.value;
-    const value = own && (own === '-1' || ageMs <= Number(own)) ? own : HELD_RETENTION;
+    const value = own && (own === '-1' || Number.isFinite(neededMs)) ? own : HELD_RETENTION;
     await alterConfigs(cluster, resource, [{ operation: 'set', key: 'retention.ms', value }]);
     return value;
   }

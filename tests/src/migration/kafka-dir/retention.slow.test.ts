@@ -172,6 +172,11 @@ test.each<[original: Values | null, first: string, later: string]>([
   [null, '-1 delete', '3600000 delete'],
   [{}, DEFAULT, '3600000 delete'],
   [{ 'retention.ms': '9000000000' }, '9000000000 delete', '9000000000 delete'],
+  // The record is past these 15 days, but later ones need not be.
+  [{ 'retention.ms': '1296000000' }, '1296000000 delete', '1296000000 delete'],
+  [{ 'retention.ms': '86400000' }, DEFAULT, '3600000 delete'],
+  // The original ignores its retention, so later records can be of any age.
+  [{ 'retention.ms': '9000000000', 'cleanup.policy': 'compact' }, '-1 delete', '3600000 delete'],
 ])('the copy of an old record from a topic with %j gets %s, and then %s', async (original, first, later) => {
   const site = await start('data');
   const ageMs = 20 * DAY_MS;
@@ -186,7 +191,7 @@ test.each<[original: Values | null, first: string, later: string]>([
       allowAutoTopicCreation: false,
     });
     await producer.start();
-    await producer.write([{ timestamp, key: null, value: null }]);
+    await producer.write([{ timestamp, key: Buffer.from('k'), value: null }]);
   }
   await create(site, 't');
   const record = { topic: 't', source: 'original', timestamp, ageMs, isTopicNew: async () => true };
