@@ -30,6 +30,8 @@ export interface SeedProgram {
   summary(counts: Readonly<Record<string, number>>, seconds: number): readonly string[];
   /** What the runs together should have reached, and have not. */
   gaps?(counts: Readonly<Record<string, number>>): readonly string[];
+  /** Seeds from `first` on that may close a gap. `counts` grows with the run of each. */
+  seedsForGaps?(counts: Readonly<Record<string, number>>, first: number): Iterable<number>;
   /** The report about the first seed that failed. */
   explain(seed: number): Promise<readonly string[]>;
 }
@@ -103,6 +105,28 @@ function forgetStacks(): void {
   Error.stackTraceLimit = 0;
 }
 
+/** Returns the hash of the trace. */
+async function playInto(totals: Totals, program: SeedProgram, seed: number): Promise<string | null> {
+  const { counts, failure, traceHash } = await program.play(seed, false);
+  totals.runs++;
+  addCounts(totals.counts, counts);
+  if (failure !== null) {
+    // The summary of a long run may be an hour away.
+    console.error(`seed ${seed}: ${failure}`);
+    totals.failures.push({ seed, message: failure });
+  }
+  return traceHash;
+}
+
+/** Adds at most a quarter to the runs, and none to a run that is limited by time. */
+async function closeGaps(totals: Totals, program: SeedProgram, options: Arguments): Promise<void> {
+  if (Number.isFinite(options.seconds)) return;
+  for (const seed of program.seedsForGaps?.(totals.counts, options.first + options.seeds) ?? []) {
+    if (totals.failures.length > 0 || totals.runs >= 1.25 * options.seeds) return;
+    await playInto(totals, program, seed);
+  }
+}
+
 /** Runs every `step`-th seed. */
 async function runSeeds(
   program: SeedProgram,
@@ -114,14 +138,7 @@ async function runSeeds(
   for (let at = 0; at < seeds && totals.failures.length < failuresMax; at += step) {
     if (performance.now() > untilMs) break;
     const seed = first + at;
-    const { counts, failure, traceHash } = await program.play(seed, false);
-    totals.runs++;
-    addCounts(totals.counts, counts);
-    if (failure !== null) {
-      // The summary of a long run may be an hour away.
-      console.error(`seed ${seed}: ${failure}`);
-      totals.failures.push({ seed, message: failure });
-    }
+    const traceHash = await playInto(totals, program, seed);
     if (at % REPEAT_EVERY !== 0 || traceHash === null) continue;
     totals.repeated++;
     const again = await program.play(seed, false);
@@ -202,6 +219,7 @@ export async function runProgram(program: SeedProgram): Promise<void> {
   if (options.seed !== null) return replay(program, options.seed, options.isTracing);
   const startedMs = performance.now();
   const totals = await runWorkers(program, options);
+  await closeGaps(totals, program, options);
   const { runs, repeated, failures, counts, processorSeconds } = totals;
   const seconds = (performance.now() - startedMs) / 1000;
   const perRunMs = ((processorSeconds * 1000) / Math.max(1, runs)).toFixed(1);

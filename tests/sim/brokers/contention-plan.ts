@@ -35,6 +35,7 @@ function withRivals(plan: Plan, has: Has, random: SeededRandom): Plan {
   const hasOldTransactions = has('rivalProducers') && plan.seed % 4 === 3;
   return {
     ...plan,
+    features: plan.features!.filter((one) => one !== 'rivalShareMembers' || plan.shareGroups.length > 0),
     transactionalProducers,
     hasOldTransactions,
     rivalGroups: [...group('rivalStaticMembers', true), ...group('removedMembers', false)],

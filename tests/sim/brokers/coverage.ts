@@ -3,6 +3,9 @@ import { EVENTS, FEATURES, type Feature, type RareEvent } from './features';
 
 type Counts = Readonly<Record<string, number>>;
 
+const PAIRS = FEATURES.flatMap((one, at) => FEATURES.slice(0, at).map((other) => [one, other] as const));
+const SEARCHED_SEEDS_MAX = 100_000;
+
 const pairKey = (one: Feature, other: Feature): string => [one, other].sort().join(' + ');
 
 export class Coverage {
@@ -40,8 +43,22 @@ export class Coverage {
 
 /** The pairs and events that the summed counts of many runs lack. Every pair is possible. */
 export function coverageGaps(counts: Counts): readonly string[] {
-  const pairs = FEATURES.flatMap((one, at) => FEATURES.slice(0, at).map((other) => pairKey(one, other)));
-  return [...pairs, ...EVENTS].filter((key) => !counts[key]);
+  return [...PAIRS.map(([one, other]) => pairKey(one, other)), ...EVENTS].filter((key) => !counts[key]);
+}
+
+/** Yields each seed whose plan has a pair of features that `counts` lacks at that moment. Two rare ones may not meet by chance. */
+export function* seedsForGaps(
+  counts: Counts,
+  first: number,
+  featuresOf: (seed: number) => readonly Feature[],
+): Generator<number> {
+  let open = PAIRS;
+  for (let seed = first; seed < first + SEARCHED_SEEDS_MAX; seed++) {
+    open = open.filter(([one, other]) => !counts[pairKey(one, other)]);
+    if (open.length === 0) return;
+    const features = featuresOf(seed);
+    if (open.some((pair) => pair.every((feature) => features.includes(feature)))) yield seed;
+  }
 }
 
 /** A triangle whose columns are numbered like its rows; the diagonal counts each feature alone. */
