@@ -26,7 +26,7 @@ jobs:
     name: ${{ matrix.job }}
     needs: list
     runs-on: ubuntu-24.04 # Has Docker, which the containers step needs.
-    timeout-minutes: 70
+    timeout-minutes: 130
     strategy:
       fail-fast: false
       matrix:
@@ -39,7 +39,7 @@ jobs:
       - uses: ./.github/actions/toolchains
       - uses: mamba-org/setup-micromamba@v3 # For the steps that install from conda-forge.
       - run: .ci/run --nightly "$JOB" --logs "$RUNNER_TEMP/logs"
-        timeout-minutes: 60
+        timeout-minutes: 120
         env:
           JOB: ${{ matrix.job }}
       - uses: actions/upload-artifact@v6
