@@ -1,4 +1,6 @@
 import {
+  AlterClientQuotasRequest,
+  AlterClientQuotasResponse,
   CreateTopicsRequest,
   CreateTopicsResponse,
   DescribeClusterRequest,
@@ -313,6 +315,23 @@ test('a change that a controller with a stalled disk could not commit goes to th
   cluster.cut(1, [2]);
   cluster.node(1).machine.disk.faults.isStalled = true;
   expect(await producerIdAt(cluster, 3)).toBe('NONE');
+});
+
+// Unlike producer ids, a quota must reach the image of each broker that has passed the request on.
+test('a former controller with a stalled disk does not hold up the change of a quota', async () => {
+  const cluster = await start([1, 2, 3]);
+  cluster.cut(1, [2]);
+  cluster.node(1).machine.disk.faults.isStalled = true;
+  const ops = [{ key: 'producer_byte_rate', value: 1_000, remove: false }];
+  const entries = [{ entity: [{ entityType: 'user', entityName: 'u' }], ops }];
+  const { scheduler } = cluster.world;
+  const beganMs = scheduler.nowMs;
+  const response = await cluster.request(3, AlterClientQuotasRequest, AlterClientQuotasResponse, 1, {
+    entries,
+    validateOnly: false,
+  });
+  expect(errorName(response.entries[0]!.errorCode)).toBe('NONE');
+  expect(scheduler.nowMs - beganMs).toBeLessThan(8_000);
 });
 
 test('a broker with a stalled disk gets producer ids', async () => {
