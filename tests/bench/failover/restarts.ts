@@ -11,6 +11,7 @@
  *
  * `--calm` delays each return. Within a minute of a stop, franz-go may still have a connection to the former process, and
  * sleeps for a second when that fails. No broker can prevent it, so franz-go meets the bound only with `--calm 61`.
+ * After a crash, librdkafka backs off for up to ten seconds, so its pauses then count only with at least `--calm 10`.
  * Needs Go and Python. Exits with 1 if a loop or a client of this build hangs, or a pause takes a second.
  */
 import { mkdirSync } from 'node:fs';
@@ -30,6 +31,8 @@ import { catchUp, type Subject, startApplications, withCluster } from './rounds'
 import { clientsOf, SETTINGS } from './run';
 
 const PAUSE_MS_MAX = 1_000;
+/** The default of librdkafka's `reconnect.backoff.max.ms`. */
+const BACK_OFF_SECONDS_MAX = 10;
 const START_MS_MAX = 180_000;
 /** A client that makes no progress for this long, although all brokers run, hangs. */
 const HANG_MS = 30_000;
@@ -58,7 +61,7 @@ interface Findings {
   longestCommitGapMs: number;
   /** The roles of the other clients that hung, once for each return. */
   readonly hanging: string[];
-  /** By client, one for each return. */
+  /** By client, one for each return that counts. */
   readonly pausesMs: Map<string, number[]>;
 }
 
@@ -79,7 +82,9 @@ async function restart(
   const period = { fromMs, toMs: Date.now() };
   const pauses = applications.map(({ client, history }) => {
     const pauseMs = history.longestWait('read', period);
-    findings.pausesMs.get(client)!.push(pauseMs);
+    const mayBackOff =
+      client === 'librdkafka' && signal === 'SIGKILL' && (options.calm ?? 0) < BACK_OFF_SECONDS_MAX;
+    if (!mayBackOff) findings.pausesMs.getOrInsert(client, []).push(pauseMs);
     return `${client} ${pauseMs} ms (${history.longestWait('ack', period)} until acknowledged)`;
   });
   console.error(`  ${signal} to broker ${id}, return at ${fromMs}: ${pauses.join(', ')}`);
@@ -96,7 +101,7 @@ async function measure(build: string, subject: Subject, plan: Plan, roundCount: 
   const loops = new OffsetLoops(addresses, LOOPS_TOPIC, loopCount, join(logs, 'loops.log'));
   if ((await catchUp(applications, START_MS_MAX)).length + (await loops.countHanging(START_MS_MAX)) > 0)
     throw new Error(`The clients have not started within ${START_MS_MAX} ms`);
-  const pausesMs = new Map(clients.map((client) => [client, []]));
+  const pausesMs = new Map<string, number[]>();
   const findings: Findings = { hangingLoopCount: 0, longestCommitGapMs: 0, hanging: [], pausesMs };
   for (let round = 0; round < roundCount; round++) {
     const signal = signals[round % signals.length]!;
