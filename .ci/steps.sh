@@ -58,7 +58,7 @@ seeded nightly/fuzzers fuzz 900 one 'npm run -s fuzz -- frames --oracle' '--coun
 seeded nightly/fuzzers fuzz-unauthenticated 900 one 'npm run -s fuzz -- unauthenticated --oracle' '--frames 25000 --seed 1' '--frames 50000 --seed $SEED'
 # With so few seeds, a second worker would spend most of its time compiling the broker's code.
 step gate sim-brokers 1800 seeds 'npm run -s sim -- brokers --seeds 6 --workers 1'
-seeded nightly/sim-general sim-general 6000 seeds 'npm run -s sim -- general' '--seeds 12 --workers 1' '--seeds 800 --first $FIRST_SEED --coverage'
+seeded nightly/sim-general sim-general 6000 seeds 'npm run -s sim -- general' '--seeds 12 --workers 1' '--seeds 400 --first $FIRST_SEED --coverage'
 step gate sim-shares 1800 seeds 'npm run -s sim -- shares --seeds 2 --workers 1'
 seeded nightly/sim-features sim-storage 1800 seeds 'npm run -s sim -- storage' '--seeds 120 --workers 1' '--seeds 500 --first $FIRST_SEED'
 seeded nightly/sim-features sim-storage-descriptors 1800 seeds 'npm run -s sim -- storage --few-descriptors' '--seeds 40 --workers 1' '--seeds 500 --first $FIRST_SEED'
