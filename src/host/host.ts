@@ -120,7 +120,7 @@ export interface Stream {
   /** Leaves the kernel's buffers to the system, because something else bounds what is in flight. */
   liftBufferLimits?(): void;
   /** The broker has room for a large request that has begun to arrive, and others may be waiting for that room. */
-  expectLargeRequest?(): void;
+  expectLargeRequest?(sizeBytes: number): void;
   /** Drops the connection at once. */
   destroy(): void;
 }

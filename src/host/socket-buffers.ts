@@ -28,9 +28,9 @@ const SHARE = { ofTotal: 1 / 4, halvings: 12 } as const;
 
 /**
  * A busy broker reads a socket once in each turn of its event loop, so a large request would take hundreds of turns through the
- * smallest buffer. Its connection gets this much from what the shares leave of the total.
+ * smallest buffer. Its connection gets up to this much from what the shares leave of the total.
  */
-const LARGE_REQUEST_BUFFER_BYTES = 256 * 1024;
+const LARGE_REQUEST_BUFFER_BYTES_MAX = 256 * 1024;
 
 /** The longest round trip for which buffers are sized. A connection carries about half of its buffer in each round trip. */
 const ROUND_TRIP_MS_MAX = 500;
@@ -41,16 +41,21 @@ export class BufferShares {
 
   constructor(private readonly totalBytes: number) {}
 
-  get freeBytes(): number {
-    return this.totalBytes - this.heldBytes;
-  }
-
-  /** The size that a buffer may take now, if it holds `ownBytes` already. It is even, because Linux takes half of it. */
+  /** The size that a buffer may take now, if it holds `ownBytes` already. */
   shareBytes(ownBytes: number): number {
     const { totalBytes } = this;
     const othersBytes = this.heldBytes - ownBytes;
     const shareBytes = (totalBytes * SHARE.ofTotal) / 2 ** ((SHARE.halvings * othersBytes) / totalBytes);
-    return 2 * Math.floor(Math.min(shareBytes, totalBytes - othersBytes) / 2);
+    return Math.min(shareBytes, totalBytes - othersBytes);
+  }
+
+  /**
+   * The size that it may take for a request: as large a part of the request as is free of the total. Requests of all sizes then
+   * need about equally many turns, and however many connections send smaller ones, they leave room for a larger one.
+   */
+  requestShareBytes(ownBytes: number, requestBytes: number): number {
+    const freePart = 1 - (this.heldBytes - ownBytes) / this.totalBytes;
+    return Math.min(freePart * Math.min(requestBytes, this.totalBytes), LARGE_REQUEST_BUFFER_BYTES_MAX);
   }
 }
 
@@ -95,13 +100,8 @@ export class SocketBuffer {
   }
 
   /** A large request is about to be read. Returns whether the buffer has grown. */
-  expectLargeRequest(): boolean {
-    const sizeBytes = Math.min(LARGE_REQUEST_BUFFER_BYTES, this.#sizeBytesMax);
-    if (this.#isDone || this.sizeBytes >= sizeBytes) return false;
-    if (sizeBytes - this.#heldBytes > this.shares.freeBytes) return false;
-    this.sizeBytes = sizeBytes;
-    this.#hold(sizeBytes);
-    return true;
+  expectLargeRequest(requestBytes: number): boolean {
+    return !this.#isDone && this.#growTo(this.shares.requestShareBytes(this.#heldBytes, requestBytes));
   }
 
   /** Takes the size that the kernel has set. If that is less than it was asked for, the kernel allows no more. */
@@ -126,7 +126,12 @@ export class SocketBuffer {
       this.#hold(this.systemBytesMax);
       return true;
     }
-    const sizeBytes = Math.min(neededBytes, shareBytes, this.#sizeBytesMax);
+    return this.#growTo(Math.min(neededBytes, shareBytes));
+  }
+
+  #growTo(allowedBytes: number): boolean {
+    // A size is even, because Linux takes half of it.
+    const sizeBytes = Math.min(2 * Math.floor(allowedBytes / 2), this.#sizeBytesMax);
     // A smaller step is not worth its system calls, unless it is the last one.
     const stepBytesMin = sizeBytes === this.#sizeBytesMax ? 1 : BUFFER_BYTES_MIN;
     if (sizeBytes - this.sizeBytes < stepBytesMin) return false;

@@ -95,10 +95,10 @@ export class Inbox {
     );
   }
 
-  /** Returns whether the reservation is granted. May be repeated. */
-  reserve(holder: MemoryHolder): boolean {
+  /** Reserves the size of the next request. May be repeated. */
+  reserve(holder: MemoryHolder): Pick<Reservation, 'isGranted' | 'sizeBytes'> {
     this.#reservation ??= this.context.receiveBudget.reserve(holder, this.#reader.incompleteSizeBytes);
-    return this.#reservation.isGranted;
+    return this.#reservation;
   }
 
   readBuffer(): Uint8Array {

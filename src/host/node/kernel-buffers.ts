@@ -139,8 +139,8 @@ export class SocketLimit {
     if (this.#receive.carry(sizeBytes, this.#kernel.nowMs())) this.#applyReceive();
   }
 
-  expectLargeRequest(): void {
-    if (this.#receive.expectLargeRequest()) this.#applyReceive();
+  expectLargeRequest(sizeBytes: number): void {
+    if (this.#receive.expectLargeRequest(sizeBytes)) this.#applyReceive();
   }
 
   onWrite(sizeBytes: number): void {

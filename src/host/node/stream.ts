@@ -308,8 +308,8 @@ export class NodeStream implements Stream {
     socket.uncork();
   }
 
-  expectLargeRequest(): void {
-    this.#limit?.expectLargeRequest();
+  expectLargeRequest(sizeBytes: number): void {
+    this.#limit?.expectLargeRequest(sizeBytes);
   }
 
   pauseReading(): void {

@@ -91,15 +91,35 @@ test('behind 1,200 busy buffers, dozens of connections grow for their large requ
   const shares = new BufferShares(32 * MIB);
   for (let count = 0; count < 1_200; count++) keepBusy(bufferOf(shares));
   const late = Array.from({ length: 100 }, () => bufferOf(shares));
-  const grown = late.filter((buffer) => buffer.expectLargeRequest());
+  const grown = late.filter((buffer) => buffer.expectLargeRequest(4 * MIB));
   expect(grown.length).toBeGreaterThan(40);
-  expect([grown[0]!.sizeBytes, grown[0]!.expectLargeRequest()]).toEqual([256 * KIB, false]);
+  expect([grown[0]!.sizeBytes, grown[0]!.expectLargeRequest(4 * MIB)]).toEqual([256 * KIB, false]);
   expect(shares.heldBytes).toBeLessThanOrEqual(32 * MIB);
   for (const buffer of grown) buffer.release();
   const configured = bufferOf(shares, 100_000);
-  configured.expectLargeRequest();
-  expect([grown[0]!.expectLargeRequest(), configured.sizeBytes]).toEqual([false, 100_000]);
+  configured.expectLargeRequest(4 * MIB);
+  expect([grown[0]!.expectLargeRequest(4 * MIB), configured.sizeBytes]).toEqual([false, 100_000]);
 });
+
+test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  'thousands of producers leave room for larger requests (seed %i)',
+  (seed) => {
+    const random = new SeededRandom(seed);
+    const totalBytes = random.pick([16, 32, 128]) * MIB;
+    const shares = new BufferShares(totalBytes);
+    const usualBytesMax = random.between(33 * KIB, MIB);
+    for (let count = 0; count < 5_000; count++) {
+      const buffer = bufferOf(shares);
+      buffer.expectLargeRequest(random.between(32 * KIB, usualBytesMax));
+      if (random.chance(0.2)) keepBusy(buffer);
+    }
+    const late = bufferOf(shares);
+    late.expectLargeRequest(4 * usualBytesMax);
+    expect(late.sizeBytes).toBeGreaterThan(4 * BUFFER_BYTES_MIN);
+    for (let count = 0; count < 1_000; count++) bufferOf(shares).expectLargeRequest(1_000 * MIB);
+    expect(shares.heldBytes).toBeLessThanOrEqual(totalBytes);
+  },
+);
 
 test('1,200 busy buffers hold less than two thirds of 32 MiB, and a late one grows when the others have closed', () => {
   const shares = new BufferShares(32 * MIB);

@@ -98,6 +98,7 @@ describe('socket.incomplete.request.bytes', () => {
     expect(prepared()).toEqual([true, false, false]);
     streams[0]!.deliver(request.subarray(-1));
     expect(prepared()).toEqual([true, true, false]);
+    expect(streams[1]!.expectLargeRequest).toHaveBeenLastCalledWith(request.length - 4);
   });
 
   test('very large requests and bare size fields do not delay ordinary producers', async () => {

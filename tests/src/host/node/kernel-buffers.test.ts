@@ -77,7 +77,7 @@ withSs('a buffer grows with its traffic, to a share that a closed socket gives b
   third.client.write(Buffer.alloc(14 * KIB));
   while (sizesOf(third.stream)[0] === 24) await new Promise(setImmediate);
   expect(sizesOf(third.stream)).toEqual([48, 400]);
-  idle.stream.expectLargeRequest!();
+  idle.stream.expectLargeRequest!(1_000 * KIB);
   expect(sizesOf(idle.stream)).toEqual([256, 24]);
   idle.stream.liftBufferLimits!();
   expect(Math.min(...sizesOf(idle.stream))).toBeGreaterThan(256);
