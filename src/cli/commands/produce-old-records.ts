@@ -35,8 +35,7 @@ export function oldRecordKeeper(
     if (old !== undefined) {
       isDecided = true;
       const warn = (message: string): void => tell(`Warning: Line ${old.line}: ${message}\n`);
-      const { source, timestamp } = old;
-      const record = { topic, source, timestamp, ageMs: nowMs - timestamp, isTopicNew };
+      const record = { topic, source: old.source, ageMs: nowMs - old.timestamp, isTopicNew };
       const retention = await maybeKeepOldRecord(cluster, record, warn);
       if (retention !== null) tell(keptText(topic, retention, old.line));
     }

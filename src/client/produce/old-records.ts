@@ -2,14 +2,12 @@
 
 import { HELD_RETENTION } from '../../base/held-retention';
 import { alterConfigs, DEFAULT_CONFIG, describeConfigs, ResourceType } from '../admin/configs';
-import { listOffsets } from '../admin/offsets';
 import type { Cluster } from '../cluster';
 
 type Warn = (message: string) => void;
 
 export interface OldRecord {
   readonly topic: string;
-  readonly timestamp: number;
   readonly ageMs: number;
   /** The topic from which the record was read, which may be in another cluster. */
   readonly source?: string | undefined;
@@ -28,7 +26,7 @@ export function maybeKeepOldRecord(cluster: Cluster, record: OldRecord, warn: Wa
 
 async function maybeKeep(
   cluster: Cluster,
-  { ageMs, isTopicNew, source, timestamp, topic }: OldRecord,
+  { ageMs, isTopicNew, source, topic }: OldRecord,
   warn: Warn,
 ): Promise<string | null> {
   const resource = { type: ResourceType.topic, name: topic };
@@ -41,15 +39,8 @@ async function maybeKeep(
   const retentionMs = timeRetentionOf(configs);
   if (ageMs <= retentionMs) return null;
   const isDefault = setting('retention.ms').source === DEFAULT_CONFIG && !(await hasStatedRetention(cluster));
-  const ofSource =
-    source === undefined || source === topic
-      ? undefined
-      : await configsOfOriginal(cluster, source, timestamp).catch(() => undefined);
-  // A copy keeps what its original keeps. This record may be past that, because retention deletes only whole segments.
-  const neededMs = ofSource === undefined ? Number.POSITIVE_INFINITY : timeRetentionOf(ofSource);
-  if (isDefault && neededMs > retentionMs && (await isTopicNew())) {
-    const own = ofSource?.find(({ synonyms }) => synonyms[0]?.name === 'retention.ms')?.value;
-    const value = own && (own === '-1' || Number.isFinite(neededMs)) ? own : HELD_RETENTION;
+  if (isDefault && (await isTopicNew())) {
+    const value = source !== undefined && (await statesUnlimited(cluster, source)) ? '-1' : HELD_RETENTION;
     await alterConfigs(cluster, resource, [{ operation: 'set', key: 'retention.ms', value }]);
     return value;
   }
@@ -59,13 +50,13 @@ async function maybeKeep(
   return null;
 }
 
-/** A topic with the source's name may be unrelated, or created since. It is the original only if it has a record of that millisecond. */
-async function configsOfOriginal(cluster: Cluster, name: string, timestamp: number) {
-  const [topic] = (await cluster.describe([name])).topics;
-  const from = await listOffsets(cluster, topic!, timestamp);
-  const after = await listOffsets(cluster, topic!, timestamp + 1);
-  if (![...from].some(([partition, offset]) => offset !== after.get(partition))) return undefined;
-  return (await describeConfigs(cluster, [{ type: ResourceType.topic, name }]))[0];
+/**
+ * A copy takes over no limited retention, which could delete records at once: a topic has records that are past it, because
+ * retention deletes only whole segments, and the rest of the input may come from other topics.
+ */
+async function statesUnlimited(cluster: Cluster, name: string): Promise<boolean> {
+  const [configs = []] = await describeConfigs(cluster, [{ type: ResourceType.topic, name }]).catch(() => []);
+  return configs.some(({ synonyms, value }) => synonyms[0]?.name === 'retention.ms' && value === '-1');
 }
 
 /** The age at which a topic deletes a record by the timestamp that its producer gave it. Infinite if it never does. */

@@ -54,8 +54,7 @@ export async function applySeeds(
     for (const [name, summary] of records) writers.set(name, await TopicWriter.open(cluster, name, summary));
     for (const [topic, { oldest }] of records) {
       if (oldest === undefined || !writers.get(topic)!.lacksRecords) continue;
-      const { timestamp } = oldest;
-      const record = { topic, timestamp, ageMs: seeds.nowMs - timestamp, isTopicNew: async () => true };
+      const record = { topic, ageMs: seeds.nowMs - oldest.timestamp, isTopicNew: async () => true };
       await maybeKeepOldRecord(cluster, record, (message) => warn(`${oldest.where}: ${message}`));
     }
     const written = await writeMissing(seeds, writers, warn, allowsGaps);

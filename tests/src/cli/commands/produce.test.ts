@@ -123,15 +123,14 @@ const OLD_MS = 1_600_000_000_000;
 const HELD = /^The records of T do not expire for now/;
 
 test.each([
-  ['has it', '', [OLD_MS], /^Warning: Line 1: the record is older than retention.ms=604800000/],
-  ['has it and keeps it', '-c retention.ms=-1', [OLD_MS], /^Topic T now has retention.ms=-1,/],
-  ['is empty', '', [], HELD],
-  ['has other records', '', [OLD_MS - 1, OLD_MS + 1], HELD],
-  ['does not exist', null, [], HELD],
-])('the copy of an old record, if the topic that it names %s', async (_, options, timestamps, expected) => {
+  ['has the default retention', '', HELD],
+  ['has a longer retention', '-c retention.ms=1296000000', HELD],
+  ['keeps all records', '-c retention.ms=-1', /^Topic T now has retention.ms=-1,/],
+  ['does not exist', null, HELD],
+])('the copy of an old record, if the topic that it names %s', async (_, options, expected) => {
   await createTopic(`-p 3 ${options ?? ''}`);
   const source = options === null ? 'missing' : topic;
-  for (const timestamp of timestamps) await fromPipe(`-p 1 --timestamp ${timestamp}`, 'x\n');
+  await fromPipe(`-p 1 --timestamp ${OLD_MS}`, 'x\n');
   await createTopic();
   const record = { topic: source, value: 'x', timestamp: OLD_MS };
   expect(await fromPipe('--json', `${JSON.stringify(record)}\n`)).toMatch(expected);

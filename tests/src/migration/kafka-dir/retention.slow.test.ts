@@ -6,7 +6,6 @@ import { logRanges } from '../../../../src/client/admin/offsets';
 import { createTopic, deleteTopics, describeTopicConfig } from '../../../../src/client/admin/topics';
 import { checkCluster } from '../../../../src/client/checks/check-cluster';
 import { maybeKeepOldRecord } from '../../../../src/client/produce/old-records';
-import { Producer } from '../../../../src/client/produce/producer';
 import { exportKafka, importKafka } from '../../../../src/migration/kafka-dir/bundle/kafka-dir';
 import { SeededRandom } from '../../../sim/random';
 import { runCommand } from '../../../support/admin-broker';
@@ -170,31 +169,16 @@ test.each<[live: Values, own: Values, restored: string, withoutThem: string]>([
 
 test.each<[original: Values | null, first: string, later: string]>([
   [null, '-1 delete', '3600000 delete'],
-  [{}, DEFAULT, '3600000 delete'],
-  [{ 'retention.ms': '9000000000' }, '9000000000 delete', '9000000000 delete'],
-  // The record is past these 15 days, but later ones need not be.
-  [{ 'retention.ms': '1296000000' }, '1296000000 delete', '1296000000 delete'],
-  [{ 'retention.ms': '86400000' }, DEFAULT, '3600000 delete'],
-  // The original ignores its retention, so later records can be of any age.
-  [{ 'retention.ms': '9000000000', 'cleanup.policy': 'compact' }, '-1 delete', '3600000 delete'],
+  [{}, '-1 delete', '3600000 delete'],
+  [{ 'retention.ms': '-1' }, '-1 delete', '-1 delete'],
+  [{ 'retention.ms': '9000000000' }, '-1 delete', '3600000 delete'],
+  // The original can still have this record, although it is past these 15 days.
+  [{ 'retention.ms': '1296000000' }, '-1 delete', '3600000 delete'],
 ])('the copy of an old record from a topic with %j gets %s, and then %s', async (original, first, later) => {
   const site = await start('data');
-  const ageMs = 20 * DAY_MS;
-  const timestamp = Date.now() - ageMs;
-  if (original !== null) {
-    await create(site, 'original', original);
-    const producer = new Producer(site.cluster, {
-      topic: 'original',
-      partition: 0,
-      acks: -1,
-      compression: 0,
-      allowAutoTopicCreation: false,
-    });
-    await producer.start();
-    await producer.write([{ timestamp, key: Buffer.from('k'), value: null }]);
-  }
+  if (original !== null) await create(site, 'original', original);
   await create(site, 't');
-  const record = { topic: 't', source: 'original', timestamp, ageMs, isTopicNew: async () => true };
+  const record = { topic: 't', source: 'original', ageMs: 20 * DAY_MS, isTopicNew: async () => true };
   await maybeKeepOldRecord(site.cluster, record, () => {});
   expect(await settingsOf(site)).toBe(first);
   await site.stop();
