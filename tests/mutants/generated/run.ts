@@ -5,8 +5,8 @@
  * keeps the mutants of the sample whose description contains the text.
  *
  * It mutates the lines that have changed since `--since`, by default the last release; with only paths, all their lines.
- * The tests beside a mutant's file run first. Without a path, all other tests then run for the survivors. `--tests`
- * replaces both. `--uncovered` only lists the mutants that make a difference in no test. A test file's coverage is kept
+ * The tests beside a mutant's file run, unless `--tests` names others, as for a survivor that tests elsewhere may
+ * kill. `--uncovered` only lists the mutants that make a difference in no test. A test file's coverage is kept
  * until it or the sample changes; `--fresh` measures it again. Code in other processes and threads is not mutated.
  *
  * `--plan` replaces the tests by the simulator's general plan: as many seeds as it plays in that much processor time.
@@ -19,7 +19,7 @@ import { earlierReleases } from '../../support/releases';
 import { digestOf, type GeneratedMutant, generate } from './generate';
 import { JestProcess } from './jest-process';
 import { PlanTrial } from './plan-trial';
-import { allTests, changedSince, filesOf, folderOf, testsNear, wholeFiles } from './scope';
+import { changedSince, filesOf, folderOf, testsFor, wholeFiles } from './scope';
 import { type FileCoverage, findKiller } from './trial';
 
 const CACHE = 'node_modules/.cache/pyralog/mutant-coverage';
@@ -105,12 +105,8 @@ function drawSample(): GeneratedMutant[] {
     .filter((mutant) => values.only?.some((text) => describe(mutant).includes(text)) ?? true);
 }
 
-/** The groups of test files that run against a mutant of `file`, until one of them kills it. */
-function testsFor(file: string): string[][] {
-  if (values.tests !== undefined) return [filesOf(values.tests, '.test.ts')];
-  const near = testsNear(file);
-  return positionals.length > 0 ? [near] : [near, allTests().filter((test) => !near.includes(test))];
-}
+const groupsFor = (file: string): string[][] =>
+  values.tests === undefined ? testsFor(file) : [filesOf(values.tests, '.test.ts')];
 
 async function main(jest: JestProcess): Promise<void> {
   for (const name of ['count', 'plan', 'first'] as const)
@@ -149,13 +145,13 @@ async function tryTests(jest: JestProcess, sample: readonly GeneratedMutant[]): 
   }
 
   if (values.uncovered) {
-    for (const file of new Set(sample.map((mutant) => mutant.file))) await coverageOf(testsFor(file).flat());
+    for (const file of new Set(sample.map((mutant) => mutant.file))) await coverageOf(groupsFor(file).flat());
     for (const mutant of sample) if (!covered.has(mutant.id)) console.log(describe(mutant));
     return printRates(sample, covered, 'covered');
   }
   await tryEach(sample, covered, async ({ file, id }) => {
     let killer: string | null = null;
-    for (const files of testsFor(file)) killer ??= await findKiller(jest, id, await coverageOf(files));
+    for (const files of groupsFor(file)) killer ??= await findKiller(jest, id, await coverageOf(files));
     return killer;
   });
 }

@@ -1,4 +1,4 @@
-import { folderOf, scopeOfDiff, testsNear } from './scope';
+import { folderOf, scopeOfDiff, testsFor, testsNear } from './scope';
 
 const diffOf = (from: string, to: string, ...hunks: readonly string[]): string =>
   [`diff --git ${from} ${to}`, `--- ${from}`, `+++ ${to}`, ...hunks, ''].join('\n');
@@ -21,6 +21,15 @@ test('the scope has the added and changed lines of every source file that jest c
 test.each(['raft/log.ts', 'raft/new/folder/file.ts'])('%s gets the tests of the nearest folder', (file) => {
   expect(testsNear(file)).toContain('tests/raft/quorum.test.ts');
   expect(testsNear(file).filter((path) => !path.startsWith('tests/raft/'))).toEqual([]);
+});
+
+test('the tests of the same name run first, and the slow ones last', () => {
+  const file = 'src/server/turn-budget.ts';
+  const [named, quick, slow] = testsFor(file);
+  expect(named).toContain('tests/src/server/turn-budget.slow.test.ts');
+  expect(quick).toContain('tests/src/server/shared-memory.test.ts');
+  expect(quick!.filter((test) => test.includes('.slow.'))).toEqual([]);
+  expect([...named!, ...quick!, ...slow!].sort()).toEqual(testsNear(file));
 });
 
 test.each([

@@ -1,7 +1,7 @@
 /** The code that is mutated, and the tests that may kill its mutants. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 
 const SOURCE_FOLDERS = ['src', 'protocol', 'storage', 'raft'];
 /** Jest runs neither the console's page nor the scripts that build the test kits. */
@@ -60,12 +60,17 @@ export function testsNear(file: string): string[] {
   return own.length > 0 ? own : testsNear(folder);
 }
 
-/** The tests of the source, wherever they are. */
-export const allTests = (): string[] =>
-  filesOf(
-    [...SOURCE_FOLDERS, 'parity'].map((folder) => `tests/${folder}`),
-    '.test.ts',
-  );
+/**
+ * The groups of tests that run against a mutant, until one kills it: those of the file's name, the other quick ones near it, and
+ * the slow ones. Measuring the coverage of all tests would take hours.
+ */
+export function testsFor(file: string): string[][] {
+  const rankOf = (test: string): number => {
+    if (basename(test).startsWith(basename(file, '.ts'))) return 0;
+    return test.endsWith('.slow.test.ts') ? 2 : 1;
+  };
+  return [0, 1, 2].map((rank) => testsNear(file).filter((test) => rankOf(test) === rank));
+}
 
 /** The folder under which a file's mutants are counted. */
 export const folderOf = (file: string): string =>
