@@ -8,9 +8,9 @@ import {
 import type { DoomedTopic } from '../metadata/controller/deletions';
 import type { DeletedTopic } from '../metadata/types';
 import { delayed } from './common/delayed';
-import type { Handler } from './common/handler';
+import type { Handler, RequestContext } from './common/handler';
 import { longestWaitMs, mutationOrigin } from './common/quota-client';
-import { checkedIdOf } from './common/topics';
+import { doomedIdOf, findVisibleTopic } from './common/topics';
 
 type Response = InputOf<typeof DeleteTopicsResponse>;
 interface Requested {
@@ -39,7 +39,7 @@ export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
     const topics: DoomedTopic[] = [];
     for (const topic of requested) {
       const problem = problemOf(topic);
-      if (problem === null) topics.push({ ...topic, checkedId: checkedIdOf(context, topic.name) });
+      if (problem === null) topics.push({ ...topic, checkedId: doomedIdOf(context, topic.name) });
       else refused.push({ ...topic, errorCode: ErrorCode.INVALID_REQUEST, errorMessage: problem });
     }
     if (topics.length === 0) return { response: { throttleTimeMs: 0, responses: refused } };
@@ -51,7 +51,7 @@ export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
           { topics, timeoutMs, origin },
           respond((results) => ({
             throttleTimeMs: longestWaitMs(results),
-            responses: [...refused, ...results.map(withoutTimeoutMessage)],
+            responses: [...refused, ...results.map((result) => forClient(result, context))],
           })),
         );
       }),
@@ -74,9 +74,15 @@ function requestedTopics({ topics, topicNames }: DeleteTopicsRequest): Requested
   ];
 }
 
-/** As in Kafka, a timeout has no message. */
-function withoutTimeoutMessage(result: DeletedTopic): DeletedTopic {
-  return result.errorCode === ErrorCode.REQUEST_TIMED_OUT ? { ...result, errorMessage: null } : result;
+function forClient(result: DeletedTopic, context: RequestContext): DeletedTopic {
+  const { errorCode, name } = result;
+  // The name belongs to a newer topic than this broker knew. A client that is still waiting retries after this error.
+  if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && findVisibleTopic(context, name!) !== undefined) {
+    const errorMessage = `Topic '${name}' was created while the request waited. Try again to delete it.`;
+    return { ...result, errorCode: ErrorCode.NOT_CONTROLLER, errorMessage };
+  }
+  // As in Kafka, a timeout has no message.
+  return errorCode === ErrorCode.REQUEST_TIMED_OUT ? { ...result, errorMessage: null } : result;
 }
 
 /**

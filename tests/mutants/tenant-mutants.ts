@@ -25,7 +25,7 @@ export const TENANT_MUTANTS: readonly Mutant[] = [
     name: "a tenant's deletion carries only the name",
     ...withOldMetadata,
     file: 'src/handlers/20-delete-topics.ts',
-    find: 'checkedIdOf(context, topic.name)',
+    find: 'doomedIdOf(context, topic.name)',
     replace: 'undefined',
   },
   {

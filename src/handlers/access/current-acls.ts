@@ -35,7 +35,9 @@ export const withCurrentAcls =
       };
       const { timeoutMs = 0 } = request as { readonly timeoutMs?: number };
       const arriveAgain = (isCurrent: boolean): Handled<unknown> =>
-        isCurrent ? handler.handle(request, arrivingNow(context)) : refuse();
+        isCurrent
+          ? handler.handle(request, { ...arrivingNow(context), firstArrival: context.arrival })
+          : refuse();
       return handledLater(
         delayed((respond) =>
           broker.metadata.catchUp(

@@ -194,6 +194,8 @@ export interface RequestContext {
   readonly permissions: Permissions;
   /** The metadata when the request was authorized. `findTopic` finds only topics that existed then. */
   readonly arrival: MetadataImage;
+  /** The metadata before the request waited for the current ACLs. Absent if it has not. */
+  readonly firstArrival?: MetadataImage;
   /** The request's frame. Retain it to use views of the frame after the response. */
   readonly lease: Lease;
   readonly broker: BrokerServices;

@@ -50,6 +50,15 @@ export const checkedIdOf = (context: RequestContext, name: string | null): strin
     ? undefined
     : (topicAtArrival(context, { name })?.id ?? zeroUuid);
 
+/**
+ * The `checkedId` for a deletion, which keeps to the topic that the broker first knew under this name. While the request waits for
+ * the controller, its client can give up, delete the topic at another broker, and create it again.
+ */
+export const doomedIdOf = (context: RequestContext, name: string | null): string | undefined =>
+  name === null
+    ? undefined
+    : ((context.firstArrival ?? context.arrival).topicsByName.get(name)?.id ?? checkedIdOf(context, name));
+
 /** Also finds a topic that was created after the request arrived, so the client's permission is checked again. */
 export function findVisibleTopic(
   { broker, permissions }: RequestContext,

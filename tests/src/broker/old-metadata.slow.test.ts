@@ -275,11 +275,14 @@ describe('a topic that is new to the broker', () => {
         (await request(IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1, alteration))
           .responses[0],
     ],
-  ])('%s', (_api, operation, change) => {
+  ])('%s', (api, operation, change) => {
+    // A deletion may have meant the predecessor, so its client has to ask again.
+    const retry = api === 'DeleteTopics' ? 'NOT_CONTROLLER' : null;
+
     test.each([
       ['changes it for a client that has the permission', 'none', false, 'NONE'],
       ['uses the ACLs that came with it', 'none', true, 'TOPIC_AUTHORIZATION_FAILED'],
-      ['changes it although the broker has its predecessor', 'deleted', false, 'NONE'],
+      ['finds it although the broker has its predecessor', 'deleted', false, retry ?? 'NONE'],
       ['does not take it for its predecessor', 'deleted', true, 'TOPIC_AUTHORIZATION_FAILED'],
     ])('%s', async (_name, predecessor, isDenied, error) => {
       const cluster = await LaggingCluster.with(authorizer, {}, [3]);
@@ -294,7 +297,7 @@ describe('a topic that is new to the broker', () => {
       cluster.world.scheduler.after(50, new Lifetime(), () => cluster.world.network.heal());
       const result = await change(cluster.at(1));
       await cluster.pass(1_000);
-      expect([errorName(result!.errorCode), topic() === before]).toEqual([error, isDenied]);
+      expect([errorName(result!.errorCode), topic() === before]).toEqual([error, error !== 'NONE']);
     });
 
     test('does not change one that replaces its predecessor after the broker has caught up', async () => {
@@ -319,7 +322,7 @@ describe('a topic that is new to the broker', () => {
       }) as SimulatedBroker['request'];
       const result = await change({ ...cluster.at(1), request });
       expect([errorName(result!.errorCode), idOf(cluster, 'u')]).toEqual([
-        'UNKNOWN_TOPIC_OR_PARTITION',
+        retry ?? 'UNKNOWN_TOPIC_OR_PARTITION',
         expect.any(String),
       ]);
     });
