@@ -27,11 +27,6 @@ const SET = 0;
 
 export class Administrator extends SimulatedClient {
   #stormCount = 0;
-  /**
-   * Deletions that got no response. A broker that waits for the controller can still make them, after the topic has been
-   * deleted and created again, because they name no id. Each explains one missing topic.
-   */
-  #lostDeletionCount = 0;
 
   /** Creates a topic, or finds that an earlier attempt did. @throws errors that `insist` retries */
   async create({ name, partitions, replicas, nodeIds, configs }: TopicPlan, mayExist = false): Promise<void> {
@@ -73,16 +68,10 @@ export class Administrator extends SimulatedClient {
       const wasUnsure = isUnsure;
       isUnsure = true;
       const body = { topics: [{ name, topicId: zero }], topicNames: [name], timeoutMs: TIMEOUT_MS };
-      const connection = await this.connect(this.anyNode());
-      this.#lostDeletionCount++;
-      const { responses } = await this.sendOn(connection, exchange, body, { waitMs: TIMEOUT_MS });
-      this.#lostDeletionCount--;
+      const { responses } = await this.request(this.anyNode(), exchange, body, { waitMs: TIMEOUT_MS });
       const { errorCode } = responses[0]!;
       if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-        check(
-          wasUnsure || this.#lostDeletionCount-- > 0,
-          () => `topics: ${name} is gone, and nobody deleted it`,
-        );
+        check(wasUnsure, () => `topics: ${name} is gone, and nobody deleted it`);
         return;
       }
       accept(errorCode, `DeleteTopics ${name}`);
