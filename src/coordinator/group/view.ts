@@ -22,7 +22,8 @@ export class LazyView implements GroupView {
   }
 
   isSubscribed(topicName: string): boolean {
-    return this.#group.isSubscribed(topicName);
+    // To protect its offsets, a classic group that has not chosen a protocol yet claims every topic.
+    return this.#group.subscribedTopics !== null && this.#group.isSubscribed(topicName);
   }
 
   get lastTimeout(): LastTimeout | null {
