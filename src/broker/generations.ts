@@ -121,19 +121,22 @@ export class Generations {
     this.#save();
   }
 
-  /** Before an orderly stop: `done` when the peers know a generation that covers all writes so far. */
+  /**
+   * Before an orderly stop: `done` when the peers know a generation that covers all writes so far. Only the wait for the
+   * peers is limited, because `close` would wait for a slow disk anyway.
+   */
   announceLast(done: () => void): void {
-    let missing = 1;
-    const timeout = this.#options.host.monotonic.after(STOP_TIMEOUT_MS, () => {
-      missing = Number.POSITIVE_INFINITY;
-      done();
-    });
-    const over = (): void => {
-      if (--missing > 0) return;
-      timeout.cancel();
-      done();
-    };
     this.#save(() => {
+      let missing = 1;
+      const timeout = this.#options.host.monotonic.after(STOP_TIMEOUT_MS, () => {
+        missing = Number.POSITIVE_INFINITY;
+        done();
+      });
+      const over = (): void => {
+        if (--missing > 0) return;
+        timeout.cancel();
+        done();
+      };
       for (const { identity, isHeard } of this.#options.peers.peers()) {
         if (!isHeard) continue;
         missing++;

@@ -227,6 +227,17 @@ test.each([
   expect([calls, one.generations.isAnnouncing]).toEqual([[[timeouts, timeouts > 0]], false]);
 });
 
+test.each([0, 150, 1_000])('a rollback is detected after a stop with an fsync of %i ms', (syncMs) => {
+  const { generation } = one.stored;
+  one.machine.disk.faults.syncMs = syncMs;
+  one.generations.noteWrite();
+  completed((done) => one.generations.announceLast(done));
+  one.machine.disk.faults.syncMs = 0;
+  one.restart(generation);
+  pass();
+  expect(one.rollbacks).toBe(1);
+});
+
 test('a closed node begins no generation, and ignores objections', () => {
   network.leave(2);
   one.restart(1);
