@@ -181,8 +181,8 @@ test('version 0 leaves out replicas that are not there, and calls that an error'
   expect(await describe(1)).toBe('NONE 1,2,3 1,2');
 });
 
-// A client that is told of no broker has none left that it could ask later.
-test('a broker that stops names itself to the end', async () => {
+// A client later asks only the brokers that it was last told of, and any of them may be the one that returns.
+test('when all brokers stop, each names all of them to the end', async () => {
   const cluster = new ClusterWorld();
   await cluster.start();
   const client = await MemoryClient.connect(cluster.world, 9092, '10.0.0.2');
@@ -191,10 +191,10 @@ test('a broker that stops names itself to the end', async () => {
     if (!client.isClosed) client.send(MetadataRequest, 12, { topics: [] });
     return client.isClosed;
   });
-  for (const frame of client.frames) {
-    const { brokers } = decodeReply(MetadataResponse, 12, frame);
-    expect(brokers.map(({ nodeId }) => nodeId)).toContain(2);
-  }
+  const lists = client.frames.map((frame) => decodeReply(MetadataResponse, 12, frame).brokers);
+  expect(new Set(lists.map((brokers) => brokers.map(({ nodeId }) => nodeId).join()))).toEqual(
+    new Set(['1,2,3']),
+  );
   await cluster.until(Promise.all(stopping));
 });
 
