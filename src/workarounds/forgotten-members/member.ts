@@ -20,6 +20,7 @@ export class Member {
   #rejection: { readonly groupId: string; readonly atMs: number; readonly apiKey: number } | null = null;
   /** Set when the client joins after a rejection, until it reads the offsets of that group. */
   #return: { readonly groupId: string; readonly atMs: number } | null = null;
+  #mayPostpone = false;
 
   /** Whether the client may be a member from before the data went back in time, or from before a jump of the clock. */
   mayBeForgotten({ broker, connection }: RequestContext, groupId: string): boolean {
@@ -43,6 +44,7 @@ export class Member {
     if (this.#rejection?.groupId !== groupId) return;
     this.#rejection = null;
     this.#return = { groupId, atMs: broker.host.monotonic.nowMs() };
+    this.#mayPostpone = true;
   }
 
   noteOffsetFetch(groupId: string): void {
@@ -55,6 +57,13 @@ export class Member {
       this.#return?.groupId === groupId &&
       broker.host.monotonic.nowMs() < this.#return.atMs + REJOIN_TIMEOUT_MS
     );
+  }
+
+  /** Whether the client may be told to repeat a commit later. True once for each return. */
+  takePostponement(): boolean {
+    const mayPostpone = this.#mayPostpone;
+    this.#mayPostpone = false;
+    return mayPostpone;
   }
 
   /** The error code for a request of a member. Kafka's GROUP_ID_NOT_FOUND is fatal for clients. */

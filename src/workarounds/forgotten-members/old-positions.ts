@@ -1,7 +1,10 @@
 /**
  * @platformatic/kafka repeats a rejected commit as soon as it has joined again. That position is from before the data went back in
- * time, and would make the group skip records. An error would end the application's stream, so the position is acknowledged
+ * time, and would make the group skip records. A rejection would end the application's stream, so the position is acknowledged
  * and left out. If it was valid after all, the group at worst gets some records twice.
+ *
+ * The library may also have fetched new records at its old position before it learned anything. A stream that never reads the
+ * group's offsets needs that commit, so it is only postponed: one that does read them gets the restored ones first.
  */
 import { ErrorCode, type OffsetCommitRequest } from '../../../protocol';
 import type { Handled, RequestContext } from '../../handlers/common/handler';
@@ -20,23 +23,39 @@ type Topic = OffsetCommitRequest['topics'][number];
 export const mayRepeatCommits = ({ connection }: RequestContext): boolean =>
   [undefined, 'platformatic-kafka'].includes(connection.client?.software?.name);
 
-/** Passes to `commit` only the positions that do not name an earlier leader epoch. */
+/** The library gives each position the leader epoch that it knew when it fetched the record. */
+const hasEpoch = ({ committedLeaderEpoch }: Topic['partitions'][number]): boolean =>
+  committedLeaderEpoch >= 0;
+
+/** `old` if any position was reached before the data went back in time. null: the positions name no leader epoch. */
+export function ageOfPositions(
+  { topics }: OffsetCommitRequest,
+  context: RequestContext,
+): 'old' | 'new' | null {
+  const isOld = topics.some((named) => {
+    const topicId = topicAtArrival(context, named)?.id;
+    return named.partitions.some(
+      (position) =>
+        topicId !== undefined &&
+        hasEpoch(position) &&
+        position.committedLeaderEpoch <
+          context.broker.metadata.leadership(topicId, position.partitionIndex).leaderEpoch,
+    );
+  });
+  if (isOld) return 'old';
+  return topics.some(({ partitions }) => partitions.some(hasEpoch)) ? 'new' : null;
+}
+
+/** Passes to `commit` only the positions that name no leader epoch. */
 export function withoutOldPositions(
   request: OffsetCommitRequest,
-  context: RequestContext,
   commit: (rest: OffsetCommitRequest) => Handled<Committed>,
 ): Handled<Committed> {
   const rest: Topic[] = [];
   const leftOut: Committed['topics'][number][] = [];
   for (const named of request.topics) {
-    const topicId = topicAtArrival(context, named)?.id;
     const { old = [], other = [] } = Object.groupBy(named.partitions, (position) =>
-      topicId !== undefined &&
-      position.committedLeaderEpoch >= 0 &&
-      position.committedLeaderEpoch <
-        context.broker.metadata.leadership(topicId, position.partitionIndex).leaderEpoch
-        ? 'old'
-        : 'other',
+      hasEpoch(position) ? 'old' : 'other',
     );
     if (other.length > 0) rest.push({ ...named, partitions: other });
     const partitions = old.map(({ partitionIndex }) => ({ partitionIndex, errorCode: ErrorCode.NONE }));

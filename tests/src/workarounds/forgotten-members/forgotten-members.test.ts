@@ -129,7 +129,7 @@ describe('the requests of a forgotten member', () => {
 
   describe('after it has joined again', () => {
     /** Commits offset 5 of `t` with that epoch, and offset 6 of `u` without one. */
-    async function commitAsStream(committedLeaderEpoch: number): Promise<string[]> {
+    async function commitAsStream(committedLeaderEpoch: number, error = 'NONE'): Promise<string[]> {
       const position = { partitionIndex: 0, committedMetadata: '' };
       const { topics } = await broker.request(OffsetCommitRequest, OffsetCommitResponse, 9, {
         groupId: 'g',
@@ -140,9 +140,12 @@ describe('the requests of a forgotten member', () => {
           { name: 'u', partitions: [{ ...position, committedOffset: 6 }] },
         ],
       });
-      const codes = topics.flatMap(({ name, partitions }) => partitions.map((one) => [name, one.errorCode]));
-      expect(Object.fromEntries(codes)).toEqual({ t: 0, u: 0 });
-      return committedOffsets(broker, 'g');
+      const codes = topics.flatMap(({ name, partitions }) =>
+        partitions.map((one) => [name, errorName(one.errorCode)]),
+      );
+      expect(Object.fromEntries(codes)).toEqual({ t: error, u: error });
+      // This also reads the offsets, so a commit that is to be repeated must not get here.
+      return error === 'NONE' ? committedOffsets(broker, 'g') : [];
     }
     let memberEpoch: number;
     let leaderEpoch: number;
@@ -173,8 +176,27 @@ describe('the requests of a forgotten member', () => {
       expect(await commitAsStream(leaderEpoch - 1)).toEqual(expected);
     });
 
-    test('a position of the present leader epoch is stored', async () => {
+    test('a position of the present leader epoch is postponed once, and then stored', async () => {
       await rejoin(true);
+      await commitAsStream(leaderEpoch, 'COORDINATOR_LOAD_IN_PROGRESS');
+      expect(await commitAsStream(leaderEpoch)).toEqual(['t-0: 5', 'u-0: 6']);
+    });
+
+    test('it reads the restored offsets while a commit is postponed', async () => {
+      await rejoin(true);
+      await commitAsStream(leaderEpoch, 'COORDINATOR_LOAD_IN_PROGRESS');
+      expect(await committedOffsets(broker, 'g')).toEqual([]);
+      expect(await commitAsStream(leaderEpoch)).toEqual(['t-0: 5', 'u-0: 6']);
+    });
+
+    test('nothing is postponed for a client that names no leader epoch', async () => {
+      await rejoin(true);
+      expect(await commitAsStream(-1)).toEqual(['t-0: 5', 'u-0: 6']);
+    });
+
+    test('nothing is postponed once it has read the offsets', async () => {
+      await rejoin(true);
+      await committedOffsets(broker, 'g');
       expect(await commitAsStream(leaderEpoch)).toEqual(['t-0: 5', 'u-0: 6']);
     });
 
