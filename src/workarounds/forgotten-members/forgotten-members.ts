@@ -16,7 +16,7 @@ import type { ConnectionInfo, Handler, RequestContext } from '../../handlers/com
 import { topicAtArrival } from '../../handlers/common/topics';
 import { mapResponse, type Workaround, type Wrapper, wrapped } from '../workaround';
 import { Member } from './member';
-import { ageOfPositions, type Committed, mayRepeatCommits, withoutOldPositions } from './old-positions';
+import { type Committed, isWorthPostponing, mayRepeatCommits, withoutOldPositions } from './old-positions';
 
 type Result = { readonly errorCode: number };
 type GroupHeartbeat = { readonly groupId: string; readonly memberEpoch: number };
@@ -47,13 +47,11 @@ export class ForgottenMembers implements Workaround {
       return member?.mustRejoin(context, request.groupId) && hasKnownPartition(request, context)
         ? { response: inner.errorResponse(request, ErrorCode.UNKNOWN_MEMBER_ID, context) }
         : inner.handle(request, context);
-    if (member?.hasOldPositions(context, request.groupId) && mayRepeatCommits(context)) {
-      const age = ageOfPositions(request, context);
-      if (age === 'old') return withoutOldPositions(request, (rest) => this.#commit(inner, rest, context));
-      if (age === 'new' && member.takePostponement())
-        return { response: inner.errorResponse(request, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, context) };
-    }
-    return this.#commit(inner, request, context);
+    if (!member?.hasOldPositions(context, request.groupId) || !mayRepeatCommits(context))
+      return this.#commit(inner, request, context);
+    if (isWorthPostponing(request, context) && member.takePostponement())
+      return { response: inner.errorResponse(request, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, context) };
+    return withoutOldPositions(request, context, (rest) => this.#commit(inner, rest, context));
   };
 
   readonly #commit: Wrapper<OffsetCommitRequest | TxnOffsetCommitRequest, Committed> = (

@@ -24,38 +24,34 @@ export const mayRepeatCommits = ({ connection }: RequestContext): boolean =>
   [undefined, 'platformatic-kafka'].includes(connection.client?.software?.name);
 
 /** The library gives each position the leader epoch that it knew when it fetched the record. */
-const hasEpoch = ({ committedLeaderEpoch }: Topic['partitions'][number]): boolean =>
-  committedLeaderEpoch >= 0;
-
-/** `old` if any position was reached before the data went back in time. null: the positions name no leader epoch. */
-export function ageOfPositions(
-  { topics }: OffsetCommitRequest,
+function ageOf(
+  named: Topic,
+  position: Topic['partitions'][number],
   context: RequestContext,
-): 'old' | 'new' | null {
-  const isOld = topics.some((named) => {
-    const topicId = topicAtArrival(context, named)?.id;
-    return named.partitions.some(
-      (position) =>
-        topicId !== undefined &&
-        hasEpoch(position) &&
-        position.committedLeaderEpoch <
-          context.broker.metadata.leadership(topicId, position.partitionIndex).leaderEpoch,
-    );
-  });
-  if (isOld) return 'old';
-  return topics.some(({ partitions }) => partitions.some(hasEpoch)) ? 'new' : null;
+): 'old' | 'new' | 'unknown' {
+  const topicId = topicAtArrival(context, named)?.id;
+  if (topicId === undefined || position.committedLeaderEpoch < 0) return 'unknown';
+  const { leaderEpoch } = context.broker.metadata.leadership(topicId, position.partitionIndex);
+  return position.committedLeaderEpoch < leaderEpoch ? 'old' : 'new';
 }
 
-/** Passes to `commit` only the positions that name no leader epoch. */
+/** A commit with an old position cannot be postponed, because its repetition would no longer be filtered. */
+export function isWorthPostponing({ topics }: OffsetCommitRequest, context: RequestContext): boolean {
+  const ages = topics.flatMap((named) => named.partitions.map((position) => ageOf(named, position, context)));
+  return ages.includes('new') && !ages.includes('old');
+}
+
+/** Passes to `commit` only the positions that do not name an earlier leader epoch. */
 export function withoutOldPositions(
   request: OffsetCommitRequest,
+  context: RequestContext,
   commit: (rest: OffsetCommitRequest) => Handled<Committed>,
 ): Handled<Committed> {
   const rest: Topic[] = [];
   const leftOut: Committed['topics'][number][] = [];
   for (const named of request.topics) {
     const { old = [], other = [] } = Object.groupBy(named.partitions, (position) =>
-      hasEpoch(position) ? 'old' : 'other',
+      ageOf(named, position, context) === 'old' ? 'old' : 'other',
     );
     if (other.length > 0) rest.push({ ...named, partitions: other });
     const partitions = old.map(({ partitionIndex }) => ({ partitionIndex, errorCode: ErrorCode.NONE }));

@@ -128,8 +128,12 @@ describe('the requests of a forgotten member', () => {
   });
 
   describe('after it has joined again', () => {
-    /** Commits offset 5 of `t` with that epoch, and offset 6 of `u` without one. */
-    async function commitAsStream(committedLeaderEpoch: number, error = 'NONE'): Promise<string[]> {
+    /** Commits offset 5 of `t` with that epoch, and offset 6 of `u`, by default without one. */
+    async function commitAsStream(
+      committedLeaderEpoch: number,
+      error = 'NONE',
+      epochOfU = -1,
+    ): Promise<string[]> {
       const position = { partitionIndex: 0, committedMetadata: '' };
       const { topics } = await broker.request(OffsetCommitRequest, OffsetCommitResponse, 9, {
         groupId: 'g',
@@ -137,7 +141,7 @@ describe('the requests of a forgotten member', () => {
         generationIdOrMemberEpoch: memberEpoch,
         topics: [
           { name: 't', partitions: [{ ...position, committedOffset: 5, committedLeaderEpoch }] },
-          { name: 'u', partitions: [{ ...position, committedOffset: 6 }] },
+          { name: 'u', partitions: [{ ...position, committedOffset: 6, committedLeaderEpoch: epochOfU }] },
         ],
       });
       const codes = topics.flatMap(({ name, partitions }) =>
@@ -187,6 +191,11 @@ describe('the requests of a forgotten member', () => {
       await commitAsStream(leaderEpoch, 'COORDINATOR_LOAD_IN_PROGRESS');
       expect(await committedOffsets(broker, 'g')).toEqual([]);
       expect(await commitAsStream(leaderEpoch)).toEqual(['t-0: 5', 'u-0: 6']);
+    });
+
+    test('beside an old position, one of the present leader epoch is stored at once', async () => {
+      await rejoin(true);
+      expect(await commitAsStream(leaderEpoch - 1, 'NONE', leaderEpoch)).toEqual(['u-0: 6']);
     });
 
     test('nothing is postponed for a client that names no leader epoch', async () => {
