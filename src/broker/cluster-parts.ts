@@ -84,8 +84,12 @@ export class ClusterParts {
     return formed;
   }
 
-  /** Announces the last generation of this process to the other brokers. */
+  /** Announces the last generation of this process to the other brokers, unless the disk stalls. */
   leave(): Promise<void> {
-    return new Promise((resolve) => this.generations.announceLast(resolve));
+    const { config, host } = this.#options;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const stall = host.monotonic.after(config.int('disk.stall.timeout.ms'), resolve);
+    this.generations.announceLast(resolve);
+    return promise.finally(() => stall.cancel());
   }
 }

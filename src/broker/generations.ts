@@ -122,8 +122,8 @@ export class Generations {
   }
 
   /**
-   * Before an orderly stop: `done` when the peers know a generation that covers all writes so far. Only the wait for the
-   * peers is limited, because `close` would wait for a slow disk anyway.
+   * Before an orderly stop: `done` when the peers know a generation that covers all writes so far. The caller limits the
+   * wait for the disk.
    */
   announceLast(done: () => void): void {
     this.#save(() => {

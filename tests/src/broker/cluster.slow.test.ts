@@ -311,6 +311,16 @@ test('a stopping broker transfers its leaderships first', async () => {
   expect(brokers.map(({ nodeId }) => nodeId)).toEqual([1, 3]);
 });
 
+test('a stopping broker disconnects its clients although its disk hangs', async () => {
+  const cluster = await started();
+  const client = await MemoryClient.connect(cluster.world, 9092, '10.0.0.3');
+  cluster.node(3).machine.disk.faults.isStalled = true;
+  void cluster.broker(3).stop();
+  await cluster.pass(7_000);
+  expect(client.isClosed).toBe(true);
+  cluster.crash(3, 'process');
+});
+
 // A topic that is created with fewer replicas would keep them.
 test('a topic gets all its replicas right after the first start, and while a broker is down', async () => {
   for (let seed = 1; seed <= 5; seed++) {
