@@ -425,6 +425,12 @@ export class RaftMembership implements MemberOwner {
     return isKept(this.#member!.node, index);
   }
 
+  /** This replica leads as far as it knows, but others could have elected a successor with a longer log. */
+  get mayBeDeposed(): boolean {
+    const { node } = this;
+    return node?.role === 'leader' && !node.state.isSoleVoter;
+  }
+
   /**
    * Calls `done(true)` once this replica has proved that it still led at the time of the call (ReadIndex,
    * section 6.4 of the Raft thesis).

@@ -408,7 +408,11 @@ export class Appends {
         if (original !== undefined && reuse?.comparisons.has(original.firstOffset) === false)
           return { info, original };
         if (check.kind === 'refused')
-          listener.done(this.#refused(check.errorCode as ErrorCode, check.errorMessage));
+          this.#refuseSequenced(
+            info,
+            this.#refused(check.errorCode as ErrorCode, check.errorMessage),
+            listener,
+          );
         else this.#respondToDuplicate(request, info, check.original, listener);
         return null;
       }
@@ -432,6 +436,15 @@ export class Appends {
     }
     acks.expect(entry, awaitingOf(request), timeoutOf(request), listenerOf(request, listener));
     return null;
+  }
+
+  /** A gap can be fatal to a producer, and the batches that fill it may be in the log of a successor. */
+  #refuseSequenced({ baseSequence }: BatchInfo, refusal: AppendOutcome, listener: AppendListener): void {
+    const isGap = refusal.errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && baseSequence > 0;
+    if (!isGap || !this.#membership.mayBeDeposed) return listener.done(refusal);
+    this.#membership.confirmLeadership((isConfirmed) =>
+      listener.done(isConfirmed ? refusal : notAppended(ErrorCode.NOT_LEADER_OR_FOLLOWER, -1)),
+    );
   }
 
   #respondToDuplicate(

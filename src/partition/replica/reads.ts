@@ -32,7 +32,7 @@ export interface ReadSide extends Partition {
   readonly config: TopicConfig;
   /** The log is corrupt: only the data before the corruption can be read. */
   readonly isQuarantined: boolean;
-  readonly membership: Pick<RaftMembership, 'confirmLeadership'>;
+  readonly membership: Pick<RaftMembership, 'confirmLeadership' | 'mayBeDeposed'>;
 }
 
 export const Timestamp = {
@@ -93,6 +93,21 @@ export function fetchBatches(
   side: ReadSide,
   request: FetchRequest,
   done: (outcome: FetchOutcome) => void,
+): void {
+  const { membership } = side;
+  if (request.offset <= side.endOffset || !membership.mayBeDeposed) return readBatches(side, request, done);
+  // The consumer may have this position from a successor, and would give it up on OFFSET_OUT_OF_RANGE.
+  membership.confirmLeadership((isConfirmed) =>
+    isConfirmed
+      ? readBatches(side, request, done)
+      : done(refusedFetch(side, ErrorCode.NOT_LEADER_OR_FOLLOWER)),
+  );
+}
+
+function readBatches(
+  side: ReadSide,
+  request: FetchRequest,
+  done: (outcome: FetchOutcome) => void,
   skipCount = 0,
 ): void {
   const { offset, isolation } = request;
@@ -143,14 +158,14 @@ export function fetchBatches(
     const isOutdated = offset < side.startOffset || side.log.rewriteCount !== rewriteCount;
     if (isOutdated && isolation === 'read_committed') {
       result.release();
-      return fetchBatches(side, request, done, skipCount);
+      return readBatches(side, request, done, skipCount);
     }
     let buffers = withoutFillers(result.buffers);
     if (buffers.length === 0 && result.sizeBytes > 0) {
       const { batch, nextOffset } = lastFiller(result.buffers);
       if (nextOffset < endOffset && skipCount < SKIPS_MAX) {
         result.release();
-        return fetchBatches(
+        return readBatches(
           side,
           { ...request, offset: nextOffset, lastFetchedEpoch: -1 },
           done,
@@ -182,7 +197,7 @@ export function fetchAfterGap(
   offset: number,
   done: (outcome: FetchOutcome) => void,
 ): void {
-  fetchBatches(side, { ...request, offset, lastFetchedEpoch: -1 }, (outcome) => {
+  readBatches(side, { ...request, offset, lastFetchedEpoch: -1 }, (outcome) => {
     if (outcome.errorCode !== ErrorCode.NONE || outcome.sizeBytes > 0) return done(outcome);
     // Without a filler, the consumer would keep its position and its lag.
     const filler = buildBatch({ baseOffset: offset - 1, lastOffsetDelta: 0, records: [] });

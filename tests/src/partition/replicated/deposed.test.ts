@@ -1,8 +1,9 @@
 import { SeededRandom } from '../../../sim/random';
 import { textBatch } from '../../../support/fixtures';
 import { PartitionCluster } from '../../../support/partition-cluster';
-import { shown } from '../../../support/partition-world';
+import { recordsIn, shown } from '../../../support/partition-world';
 import { ReusedFrames } from '../../../support/reused-frames';
+import { batch } from '../../../support/topics';
 
 // After a pause, a process reads the requests of its clients and the messages of its successor in one turn.
 test.each(Array.from({ length: 12 }, (_, at) => at + 1))(
@@ -47,3 +48,34 @@ test.each(Array.from({ length: 12 }, (_, at) => at + 1))(
     }
   },
 );
+
+// A client that does not compare leader epochs can return from the successor, where it got further than this log reaches.
+describe.each([
+  ['is followed', false],
+  ['has not noticed that it is cut off', true],
+])('a leader that %s', (_state, isCutOff) => {
+  const sequenced = (baseSequence: number) => batch(['a'], { producerId: 7, producerEpoch: 0, baseSequence });
+
+  function prepared() {
+    const cluster = new PartitionCluster();
+    cluster.create();
+    const leader = cluster.elected();
+    expect(shown(cluster.append(leader, sequenced(0)))).toBe('NONE 0');
+    if (isCutOff) cluster.network.isolate(leader.leaderId);
+    return { cluster, leader };
+  }
+
+  test(`${isCutOff ? 'redirects' : 'rejects'} a fetch beyond its log`, () => {
+    const { cluster, leader } = prepared();
+    expect(recordsIn(cluster.fetch(leader, 2))).toBe(
+      isCutOff ? 'NOT_LEADER_OR_FOLLOWER' : 'OFFSET_OUT_OF_RANGE',
+    );
+  });
+
+  test(`${isCutOff ? 'redirects' : 'rejects'} a batch after a gap`, () => {
+    const { cluster, leader } = prepared();
+    expect(shown(cluster.append(leader, sequenced(2)))).toBe(
+      isCutOff ? 'NOT_LEADER_OR_FOLLOWER' : 'OUT_OF_ORDER_SEQUENCE_NUMBER',
+    );
+  });
+});
