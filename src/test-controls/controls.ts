@@ -119,6 +119,8 @@ export class TestControls implements Controlled {
         warn(message);
       },
     });
+    // A node takes clients before the start is complete, and watching them needs all brokers.
+    this.#clients.watch.holdRequests();
     const brokers = () => this.#brokers.brokers;
     this.#records = new RecordControls(this.#operations, this.#waits, loadSchemas);
     this.#explanations = new Explanations(brokers, this.#faults, this.#clients);
@@ -167,6 +169,7 @@ export class TestControls implements Controlled {
   serve(world: TestWorld): void {
     this.#world = world;
     this.#clients.serve();
+    this.#clients.watch.releaseRequests();
     this.#faults.partitionCountOf = (topic) =>
       world.brokers.find(isRunning)?.services.metadata.image.topicsByName.get(topic)?.partitions.length;
     this.#fillDisks(this.#faults.list());

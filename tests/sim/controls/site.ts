@@ -39,8 +39,10 @@ export class Site implements TestWorld {
     }));
   }
 
-  async start(): Promise<void> {
+  /** @param rest  What else a start does while the brokers already take clients. */
+  async start(rest?: () => Promise<void>): Promise<void> {
     this.brokers = await Promise.all(this.storages.map((_, index) => this.#start(index)));
+    if (rest !== undefined) await rest();
     this.controls.serve(this);
     this.#watchTimers(this.brokers[0]!.services.host.brokerTime);
   }
