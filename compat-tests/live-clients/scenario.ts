@@ -50,11 +50,16 @@ export class Scenario {
     });
   }
 
-  /** Share locks time out, so a record that has arrived but is not acknowledged yet would rightly come again. */
+  /**
+   * Share locks time out, so a record that has arrived but is not acknowledged yet would rightly come again. Without
+   * `--live-clients` sessions end too, and a member without a commit would rightly begin at the latest offset again.
+   */
   async advance(duration: string): Promise<void> {
     const { brokers, timeoutMs } = this;
-    await this.forAll(async ({ client, name }) => {
-      if (brokers.options.isLive && client.protocol === 'share')
+    await this.forAll(async (application) => {
+      const { client, name } = application;
+      if (!brokers.options.isLive) await this.#waitForOffsets(application);
+      else if (client.protocol === 'share')
         await brokers.control('wait-for-zero-lag', { group: name, timeout: timeoutMs });
     });
     await brokers.control('advance', { duration });
