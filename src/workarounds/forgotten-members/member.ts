@@ -18,9 +18,13 @@ export class Member {
   /** The group that has last accepted the client as a member. */
   #joinedGroupId: string | null = null;
   #rejection: { readonly groupId: string; readonly atMs: number; readonly apiKey: number } | null = null;
-  /** Set when the client joins after a rejection, until it reads the offsets of that group. */
-  #return: { readonly groupId: string; readonly atMs: number } | null = null;
-  #mayPostpone = false;
+  /** Set when the client joins after a rejection. */
+  #return: {
+    readonly groupId: string;
+    readonly atMs: number;
+    hasOffsets: boolean;
+    mayPostpone: boolean;
+  } | null = null;
 
   /** Whether the client may be a member from before the data went back in time, or from before a jump of the clock. */
   mayBeForgotten({ broker, connection }: RequestContext, groupId: string): boolean {
@@ -38,32 +42,35 @@ export class Member {
   }
 
   /** Call with the result of a request to join a group. */
-  noteJoin({ broker }: RequestContext, groupId: string, errorCode: number): void {
+  noteJoin({ broker, header }: RequestContext, groupId: string, errorCode: number): void {
     if (errorCode !== ErrorCode.NONE) return;
     this.#joinedGroupId = groupId;
+    // After a rejected heartbeat and a rejected commit, a client may join once for each before it repeats the commit.
+    if (header.apiKey === JOIN_GROUP_KEY && this.#return?.groupId === groupId)
+      this.#return.hasOffsets = false;
     if (this.#rejection?.groupId !== groupId) return;
     this.#rejection = null;
-    this.#return = { groupId, atMs: broker.host.monotonic.nowMs() };
-    this.#mayPostpone = true;
+    this.#return = { groupId, atMs: broker.host.monotonic.nowMs(), hasOffsets: false, mayPostpone: true };
   }
 
   noteOffsetFetch(groupId: string): void {
-    if (this.#return?.groupId === groupId) this.#return = null;
+    if (this.#return?.groupId === groupId) this.#return.hasOffsets = true;
   }
 
   /** Whether the client has just joined again, and still has only the positions from before. Some never read the group's offsets. */
   hasOldPositions({ broker }: RequestContext, groupId: string): boolean {
     return (
       this.#return?.groupId === groupId &&
+      !this.#return.hasOffsets &&
       broker.host.monotonic.nowMs() < this.#return.atMs + REJOIN_TIMEOUT_MS
     );
   }
 
   /** Whether the client may be told to repeat a commit later. True once for each return. */
   takePostponement(): boolean {
-    const mayPostpone = this.#mayPostpone;
-    this.#mayPostpone = false;
-    return mayPostpone;
+    if (this.#return?.mayPostpone !== true) return false;
+    this.#return.mayPostpone = false;
+    return true;
   }
 
   /** The error code for a request of a member. Kafka's GROUP_ID_NOT_FOUND is fatal for clients. */

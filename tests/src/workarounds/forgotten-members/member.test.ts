@@ -137,3 +137,16 @@ test.each([
   });
   expect(member.mayBeForgotten(context, 'g')).toBe(expected);
 });
+
+test.each([
+  ['a second JoinGroup', JOIN, true],
+  ['a heartbeat of the consumer protocol', 68, false],
+])('whether %s outdates the offsets that a returning member has read', (_name, apiKey, expected) => {
+  const context = rejected(COMMIT);
+  const joining = { ...context, header: { ...context.header, apiKey } };
+  member.noteJoin(joining, 'g', ErrorCode.NONE);
+  member.noteOffsetFetch('g');
+  expect(member.hasOldPositions(context, 'g')).toBe(false);
+  member.noteJoin(joining, 'g', ErrorCode.NONE);
+  expect(member.hasOldPositions(context, 'g')).toBe(expected);
+});
