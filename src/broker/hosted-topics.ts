@@ -280,7 +280,7 @@ export class HostedTopics {
   }
 
   #openOne(topic: TopicImage, partition: PartitionImage, opened: () => void): void {
-    const { coordinators, image, logger, registry, strays } = this.#options;
+    const { coordinators, logger, registry, strays } = this.#options;
     const { index, voters } = partition;
     const name = `${topic.name}-${index}`;
     const isVacant = strays.vacate({ topicId: topic.id, partition: index }, (error) => {
@@ -298,15 +298,15 @@ export class HostedTopics {
     const config = this.#configOf(topic);
     const spec = { topicId: topic.id, topicName: topic.name, index, replicas, voters, config, epochFloor };
     const fullDiskUse = topic.isInternal ? 'half' : 'none';
+    let replica: PartitionReplica | undefined;
     registry.create({ ...spec, assignment, fullDiskUse }, (error) => {
       // The replica may have been deleted or replaced meanwhile: then the error does not matter.
-      const now = image().topicsById.get(topic.id)?.partitions[index];
-      if (error !== null && this.#isLocal(now) && now.epochFloor === partition.epochFloor)
+      if (error !== null && replica?.isRemoved !== true)
         about(logger, { topic: topic.name }).error(`${name} is not served: ${error.message}`);
       opened();
     });
     this.#retarget(topic, partition);
-    const replica = registry.get(topic.id, index);
+    replica = registry.get(topic.id, index);
     if (replica !== undefined) coordinators.attach(topic, index, replica);
     if (
       originOf(partition).join() === String(this.#options.config.nodeId) &&
