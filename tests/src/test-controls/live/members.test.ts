@@ -113,7 +113,9 @@ test('new members sweep out ended groups, even if no control is used', () => {
 
 test.each([
   ['app', false, 'app', [true], true, true],
-  ['app', false, 'app', [false, true], true, false],
+  ['app', false, 'app', [false, true], true, true],
+  ['app', false, 'app', [false, 'fetch', true], true, false],
+  ['app', false, 'app', ['fetch', true], true, true],
   ['app', false, 'other', [true], true, false],
   ['app', true, 'app', [true], false, false],
   ['other', false, 'other', [true], false, false],
@@ -123,7 +125,10 @@ test.each([
     see(app, 'a');
     for (const groupId of ['unknown', 'g'])
       members.fetchedOffsets(groupId, connections.open(fetcher), hasFoundAll);
-    for (const isEarliest of lookups) members.listedOffsets(connections.open(lister), isEarliest);
+    for (const step of lookups) {
+      if (step === 'fetch') members.fetchedRecords(connections.open(lister));
+      else members.listedOffsets(connections.open(lister), step === true);
+    }
     const { startedMs, startsAtEarliest } = members.live()[0]!;
     expect([startedMs === connections.nowMs, startsAtEarliest]).toEqual(expected);
   },

@@ -12,7 +12,10 @@ describe.each([true, false])('with live clients set to %s', (hasLiveClients) => 
     const site = new ControlledSite(world, hasLiveClients, [1]);
     const outcomes: string[] = [];
     const started = site.start(() => {
-      void join(site.connect()).then(({ errorCode }) => outcomes.push(errorName(errorCode)));
+      join(site.connect()).then(
+        ({ errorCode }) => outcomes.push(errorName(errorCode)),
+        (error: Error) => outcomes.push(error.message),
+      );
       return site.pass(2_000);
     });
     await Promise.all([started, elapseUntil(world, () => outcomes.length > 0, 120_000)]);
