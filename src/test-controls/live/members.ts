@@ -37,7 +37,6 @@ export interface LiveGroup {
 export class Members {
   readonly #groups = new Map<string, LiveGroup>();
   readonly #idsByLink = new WeakMap<Link, (readonly [groupId: string, memberId: string])[]>();
-  readonly #listingClients = new Set<string>();
   #additionsUntilSweep = 0;
   #disturbedUntilMs = 0;
 
@@ -85,17 +84,11 @@ export class Members {
   listedOffsets({ client }: Link, isEarliest: boolean): void {
     for (const group of this.#groups.values()) {
       if (group.startingClient !== client) continue;
-      this.#listingClients.add(client);
-      // Kafka Streams also looks up the end to compute its lag, before or after the start.
+      // Kafka Streams also looks up the end to compute its lag, before or after its start. Other clients' later lookups
+      // say nothing: Sarama always asks for both ends.
+      if (!client.includes('-StreamThread-')) group.startingClient = null;
       group.startsAtEarliest ||= isEarliest;
     }
-  }
-
-  /** A client that fetches after a lookup has chosen its position, so its later lookups say nothing about that. */
-  fetchedRecords({ client }: Link): void {
-    if (!this.#listingClients.delete(client)) return;
-    for (const group of this.#groups.values())
-      if (group.startingClient === client) group.startingClient = null;
   }
 
   /** After a fault or a failover, running clients close the connection to their coordinator for a moment. */

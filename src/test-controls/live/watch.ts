@@ -231,7 +231,6 @@ export class ClientWatch {
     // A client that does not wait for records only inspects the log.
     if (request.maxWaitMs <= 0) return request;
     const link = this.links.of(context);
-    this.members.fetchedRecords(link);
     link.activeUntilMs = this.links.nowMs() + request.maxWaitMs + FETCH_GAP_MS;
     const activeUntilMs = request.sessionEpoch >= 0 ? null : link.activeUntilMs;
     for (const forgotten of request.forgottenTopicsData) {

@@ -113,9 +113,7 @@ test('new members sweep out ended groups, even if no control is used', () => {
 
 test.each([
   ['app', false, 'app', [true], true, true],
-  ['app', false, 'app', [false, true], true, true],
-  ['app', false, 'app', [false, 'fetch', true], true, false],
-  ['app', false, 'app', ['fetch', true], true, true],
+  ['app', false, 'app', [false, true], true, false],
   ['app', false, 'other', [true], true, false],
   ['app', true, 'app', [true], false, false],
   ['other', false, 'other', [true], false, false],
@@ -125,14 +123,19 @@ test.each([
     see(app, 'a');
     for (const groupId of ['unknown', 'g'])
       members.fetchedOffsets(groupId, connections.open(fetcher), hasFoundAll);
-    for (const step of lookups) {
-      if (step === 'fetch') members.fetchedRecords(connections.open(lister));
-      else members.listedOffsets(connections.open(lister), step === true);
-    }
+    for (const isEarliest of lookups) members.listedOffsets(connections.open(lister), isEarliest);
     const { startedMs, startsAtEarliest } = members.live()[0]!;
     expect([startedMs === connections.nowMs, startsAtEarliest]).toEqual(expected);
   },
 );
+
+test('Kafka Streams starts at the earliest offset although it asks for the latest first', () => {
+  const streams = connections.open('g-1-StreamThread-1-consumer');
+  see(streams, 'a');
+  members.fetchedOffsets('g', streams, false);
+  for (const isEarliest of [false, true, false]) members.listedOffsets(streams, isEarliest);
+  expect(members.live()).toMatchObject([{ startsAtEarliest: true }]);
+});
 
 test('a group needs its subscriptions and the internal topics of Kafka Streams', () => {
   see(app, 'a');

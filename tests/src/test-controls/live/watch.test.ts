@@ -11,7 +11,6 @@ import { Connections } from './connections';
 
 const Key = {
   produce: 0,
-  fetch: 1,
   listOffsets: 2,
   metadata: 3,
   offsetFetch: 9,
@@ -109,7 +108,6 @@ test.each<[unknown, boolean]>([
     expect(await send(Key.offsetFetch, { groups: [MEMBER] }, response)).toStrictEqual(response);
     expect(watch.members.live()[0]!.startingClient !== null).toBe(isStarting);
     await send(Key.listOffsets, { topics: [] });
-    await send(Key.fetch, { maxWaitMs: 500, topics: [], forgottenTopicsData: [] });
     expect(watch.members.live()).toMatchObject([{ startingClient: null, startsAtEarliest: false }]);
   },
 );
