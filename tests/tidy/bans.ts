@@ -188,7 +188,7 @@ export const bans: readonly Ban[] = [
     except: [],
     bad: [
       "import { isLibrdkafka } from '../telemetry/client-software';",
-      "import type { Signs } from '../workarounds/kafkajs/signs';",
+      "import type { Signs } from '../workarounds/kafkajs-signs';",
       "if (this.software?.name === 'kgo') return;",
       "software.name.startsWith('sarama')",
       '/rdkafka/.test(software.name)',

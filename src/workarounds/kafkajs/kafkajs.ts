@@ -24,6 +24,7 @@ import type {
 } from '../../handlers/common/handler';
 import { withPromise } from '../../handlers/common/with-promise';
 import { transactionalBatches } from '../../handlers/produce/transactional-produce';
+import { KafkaJsVersion, Signs } from '../kafkajs-signs';
 import { type Workaround, type Wrapper, wrapped } from '../workaround';
 import { CallsInDoubt, outcomeOf } from './calls-in-doubt';
 import { ForwardedFetches } from './forwarded-fetch';
@@ -31,8 +32,7 @@ import { forwardOffsets } from './forwarded-offsets';
 import { ForwardedProduces } from './forwarded-produce';
 import { type CoordinatorApi, coordinatorApis, forwardToCoordinator } from './forwarded-transactions';
 import { Gateways } from './gateways';
-import { Routes, type TunnelTo } from './routes';
-import { FORWARDED_REUSES, KafkaJsVersion, RELAYED, Signs } from './signs';
+import { decodeForwarding, Routes, type TunnelTo } from './routes';
 import { hasLeaderEpochs, type Layout, layouts } from './split-request';
 
 type Produced = InputOf<typeof ProduceResponse>;
@@ -152,7 +152,7 @@ export class KafkaJsWorkaround implements Workaround {
     const hasGateway = isTunnel || this.#cluster?.gateways.knows(context) === true;
     if (!client.signs.isKafkaJs(request, header, hasGateway)) return this.#store(inner, request, context);
     const ownReuse = client.hasThrown ? 'after-error' : 'possible';
-    const sequenceReuse = isTunnel ? FORWARDED_REUSES[header.correlationId % RELAYED] : ownReuse;
+    const sequenceReuse = isTunnel ? decodeForwarding(header.correlationId).sequenceReuse : ownReuse;
     if (sequenceReuse === undefined) return inner.handle(request, context);
     const store = () => this.#store(inner, request, { ...context, sequenceReuse });
     if (isTunnel) return store();
@@ -178,7 +178,9 @@ export class KafkaJsWorkaround implements Workaround {
   ): Handled<Produced> {
     const { connection, header, sequenceReuse } = context;
     const isRelayed =
-      sequenceReuse !== undefined && maybeNoteTunnel(connection) && header.correlationId >= RELAYED;
+      sequenceReuse !== undefined &&
+      maybeNoteTunnel(connection) &&
+      decodeForwarding(header.correlationId).isRelayed;
     const routes = isRelayed
       ? (this.#cluster?.routes ?? null)
       : this.#routesOf(context, KafkaJsVersion.produce);

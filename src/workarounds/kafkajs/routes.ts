@@ -3,9 +3,9 @@ import { TUNNELS_PER_PEER_MAX } from '../../cluster/tunnels';
 import { asIs, delayed } from '../../handlers/common/delayed';
 import type { BrokerServices, ConnectionInfo, RequestContext } from '../../handlers/common/handler';
 import { currentStateOf } from '../../handlers/common/topics';
+import type { SequenceReuse } from '../../partition/types';
 import type { Caller } from '../../security/principal';
 import { type Failure, type ForwardedRequest, type OpenTunnel, RequestTunnel } from './request-tunnel';
-import { FORWARDED_REUSES, RELAYED } from './signs';
 
 export type TunnelTo = (nodeId: number, caller: Caller) => OpenTunnel;
 
@@ -15,6 +15,26 @@ export const RETRY_MS = 10;
 
 /** The rest of a limit is for the clients that already have this gateway. */
 const USED_SHARE_MAX = 0.9;
+
+/** What a gateway tells the receiver of a Produce request. A tunnel's responses come in order, so its correlation id is free for that. */
+export interface Forwarding {
+  /** undefined unless the client is KafkaJS. */
+  readonly sequenceReuse: SequenceReuse | undefined;
+  /** The receiver is to pass the batches on to leaders that the gateway cannot reach. */
+  readonly isRelayed: boolean;
+}
+
+/** Other releases read these numbers too. */
+const REUSES = ['possible', 'after-error', undefined] as const;
+const RELAYED = 4;
+
+const encodeForwarding = ({ isRelayed, sequenceReuse }: Forwarding): number =>
+  REUSES.indexOf(sequenceReuse) + (isRelayed ? RELAYED : 0);
+
+export const decodeForwarding = (correlationId: number): Forwarding => ({
+  sequenceReuse: REUSES[correlationId % RELAYED],
+  isRelayed: correlationId >= RELAYED,
+});
 
 export class Routes {
   readonly #services: BrokerServices;
@@ -62,10 +82,7 @@ export class Routes {
   ): Promise<Response | Failure> {
     if (this.#isClosed) return Promise.resolve('unsent');
     const { connection, sequenceReuse } = context;
-    const header = {
-      ...context.header,
-      correlationId: FORWARDED_REUSES.indexOf(sequenceReuse) + (isRelayed ? RELAYED : 0),
-    };
+    const header = { ...context.header, correlationId: encodeForwarding({ sequenceReuse, isRelayed }) };
     const tunnel = this.#tunnels.get(nodeId)?.get(connection) ?? this.#open(nodeId, connection);
     const response = delayed<unknown>((respond) => tunnel.send({ ...request, header }, respond(asIs)));
     return response as Promise<Response | Failure>;

@@ -3,7 +3,7 @@ import type { FetchRequest, OffsetCommitRequest } from '../../../protocol';
 import { IN_PROCESS_LISTENER } from '../../config/in-process-listener';
 import type { RequestContext } from '../../handlers/common/handler';
 import { isLibrdkafka } from '../../telemetry/client-software';
-import { KafkaJsVersion } from '../kafkajs/signs';
+import { KafkaJsVersion } from '../kafkajs-signs';
 import type { Wrapper } from '../workaround';
 import { clientOf, REMEMBERED_MAX } from './clients';
 import { KafkaGoReaders, KafkaGoVersion } from './kafka-go-readers';

@@ -1,7 +1,7 @@
-import type { ProduceRequest } from '../../../../protocol';
-import { setMaxTimestamp } from '../../../../protocol/batch';
-import { Signs } from '../../../../src/workarounds/kafkajs/signs';
-import { batchOf, type Writing } from './old-client';
+import type { ProduceRequest } from '../../../protocol';
+import { setMaxTimestamp } from '../../../protocol/batch';
+import { Signs } from '../../../src/workarounds/kafkajs-signs';
+import { batchOf, type Writing } from './kafkajs/old-client';
 
 interface Seen extends Writing {
   readonly apiVersions?: number;

@@ -1,14 +1,13 @@
 /** Recognizes KafkaJS, which does not name its software. */
-import type { ProduceRequest } from '../../../protocol';
+import type { ProduceRequest } from '../../protocol';
 import {
   HEADER_SIZE_BYTES,
   leaderEpochOf,
   maxTimestampOf,
   producerEpochOf,
   producerIdOf,
-} from '../../../protocol/batch';
-import type { RequestHeader } from '../../handlers/common/handler';
-import type { SequenceReuse } from '../../partition/types';
+} from '../../protocol/batch';
+import type { RequestHeader } from '../handlers/common/handler';
 
 /** The versions that KafkaJS 2.2 uses. It has no OffsetForLeaderEpoch; that version is of the same age. */
 export const KafkaJsVersion = {
@@ -21,19 +20,6 @@ export const KafkaJsVersion = {
   offsetForLeaderEpoch: 1,
   transactions: 1,
 } as const;
-
-/**
- * The responses of a tunnel come in order, so the correlation id of a forwarded request is free to tell the leader what the gateway
- * has recognized. It is an index into this list.
- */
-export const FORWARDED_REUSES: readonly (SequenceReuse | undefined)[] = [
-  'possible',
-  'after-error',
-  undefined,
-];
-
-/** Added to that index if the receiver is to pass batches on to leaders that the gateway cannot reach. */
-export const RELAYED = 4;
 
 const SARAMA_CLIENT_ID = 'sarama';
 const SARAMA_TIMEOUT_MS = 10_000;
