@@ -22,7 +22,7 @@
 # a block of 10,000 seeds that is new each night.
 
 # The gate tests a rolling upgrade from this commit, and a nightly job a full stop of all earlier releases.
-last_release=bdb827c8
+last_release=ee033a221
 
 step setup programs 600 one '.ci/programs'
 step setup install 600 one 'npm ci'

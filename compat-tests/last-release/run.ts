@@ -25,13 +25,7 @@ import { SEQUELS } from '../tutorials/page';
 import { namesIn, REFERENCE_PAGES } from './names';
 
 /** What a reader does or sees differently. The changelog has each under "Before you upgrade", unless only a sentence differs. */
-const EDITS: readonly { readonly path: string; readonly from: string; readonly to: string }[] = [
-  {
-    path: 'docs/operate/cdc-restore.md',
-    from: 'The positions of these source connectors went back: shop\nIf a database has discarded the later changes, as PostgreSQL does, its connector fails or skips them.',
-    to: 'Connector shop:',
-  },
-];
+const EDITS: readonly { readonly path: string; readonly from: string; readonly to: string }[] = [];
 
 const release = earlierReleases().at(-1)!;
 

@@ -18,9 +18,7 @@ const PORT_MAX = 65_535;
  * Lowest and highest supported version of what follows the hello: that of the last release, and that of this one. Each
  * release has its own, even if no frame has changed, so that a later one can refuse it.
  */
-export const linkFormats = [3, 4] as const;
-/** Releases 0.7.0 and 0.8.0 both end at version 3, but only the latter begins there. */
-const LOWEST_FORMAT_OF_0_8 = 3;
+export const linkFormats = [4, 5] as const;
 
 export interface Hello extends PeerIdentity {
   readonly formats: readonly [number, number];
@@ -158,7 +156,6 @@ export function commonFormat(
   ours: readonly [number, number],
   theirs: readonly [number, number],
 ): number | null {
-  if (theirs[0] < LOWEST_FORMAT_OF_0_8) return null;
   const highest = Math.min(ours[1], theirs[1]);
   return highest >= Math.max(ours[0], theirs[0]) ? highest : null;
 }

@@ -24,7 +24,7 @@ export interface Reports {
   problems: { query: ProblemQuery; report: Problem[] };
   /** Concerns the whole cluster. */
   outages: { query: object; report: OutagesReport };
-  /** Empty without Describe on the cluster. Since 0.9.0. */
+  /** Empty without Describe on the cluster. */
   'kept-values': { query: object; report: KeptValue[] };
   identity: { query: object; report: IdentityReport };
   /** See `IdFloors`; 0 if the broker's data has never gone back in time. */

@@ -45,8 +45,8 @@ describe('the current row', () => {
   });
 });
 
-test('the table keeps the first nine releases', () => {
-  expect(releases.slice(0, 9).map(({ commit }) => commit)).toEqual([
+test('the table keeps the first ten releases', () => {
+  expect(releases.slice(0, 10).map(({ commit }) => commit)).toEqual([
     '69c7f60',
     '8038d06',
     'ff6f9f6b',
@@ -56,6 +56,7 @@ test('the table keeps the first nine releases', () => {
     'd7dc1cae',
     'ca564bdb',
     'bdb827c8',
+    'ee033a221',
   ]);
 });
 

@@ -12,8 +12,8 @@ dependencies {
 
     testImplementation("org.junit.jupiter:junit-jupiter:6.1.3")
     testRuntimeOnly("org.junit.platform:junit-platform-launcher")
-    testImplementation("pyralog:pyralog-junit:0.9.0")
-    testRuntimeOnly("pyralog:pyralog-executable:0.9.0:linux-x64")
+    testImplementation("pyralog:pyralog-junit:0.10.0")
+    testRuntimeOnly("pyralog:pyralog-executable:0.10.0:linux-x64")
 }
 
 tasks.test {

@@ -27,7 +27,7 @@
     <dependency>
       <groupId>pyralog</groupId>
       <artifactId>pyralog-spring</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -6,7 +6,7 @@
  *                        sizing runs only if it is named
  *   --volumes IOPS,…     3000, 500, 120. link, quota, failover and sizing use only the first
  *   --sides SIDE,…       floor, ours, earlier, synced (Kafka with fsync), kafka, or all. Default: what the targets need
- *   --against bdb827c8   the earlier build: a commit, or the path of a built pyralog.js
+ *   --against ee033a221  the earlier build: a commit, or the path of a built pyralog.js
  *   --seconds 10         of one phase; a row has two to five
  *   --megabytes 150      that a broker holds
  *   --partitions 3000    for quota and failover
@@ -98,7 +98,7 @@ function sidesOf({ optionalSides, sides }: Row): readonly Side[] {
 
 /** The namespaces have no way out, so everything is downloaded first. */
 async function prepareAndEnter(sides: readonly Side[]): Promise<number> {
-  const { against = 'bdb827c8', prepare } = options;
+  const { against = 'ee033a221', prepare } = options;
   if (sides.length === 0) throw new UsageError('None of these rows is measured on the sides of --sides');
   if (!prepare && process.getuid?.() !== 0) throw new UsageError('Modelled volumes and links need root');
   await Promise.all([buildGenerator(), buildVolumeModel()]);

@@ -1,6 +1,7 @@
 /** The frames of a link between brokers, up to the point where they are delivered. */
 import { AcceptedLink } from '../../../src/cluster/accepted-link';
 import { FrameWriter } from '../../../src/cluster/frame-writer';
+import { linkFormats } from '../../../src/cluster/hello';
 import { FrameKind } from '../../../src/cluster/link-frames';
 import { writeMessage } from '../../../src/cluster/message-codec';
 import type { Stream } from '../../../src/host/host';
@@ -9,7 +10,7 @@ import { mutate } from '../mutate';
 import { poser, raftMessage } from './link-messages';
 import type { FuzzTarget, Outcome } from './target';
 
-const hello = { ...poser, formats: [3, 3], clusterId: null, link: 1, host: '', port: 0 } as const;
+const hello = { ...poser, formats: linkFormats, clusterId: null, link: 1, host: '', port: 0 } as const;
 
 function frames(random: SeededRandom): Buffer {
   const writer = new FrameWriter();

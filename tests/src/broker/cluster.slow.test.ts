@@ -22,7 +22,7 @@ import {
   zeroUuid,
 } from '../../../protocol';
 import { batchPositions, recordsOf } from '../../../protocol/batch';
-import { encodeHello } from '../../../src/cluster/hello';
+import { encodeHello, linkFormats } from '../../../src/cluster/hello';
 import { METADATA_TOPIC_ID } from '../../../src/metadata/topic-names';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import { ClusterWorld, type ClusterWorldOptions } from '../../support/cluster-world';
@@ -546,7 +546,7 @@ test('links between brokers are accepted only on the announced port', async () =
     nodeId: 9,
     incarnation: 'x',
     bootId: 'y',
-    formats: [3, 3],
+    formats: linkFormats,
     link: 1,
     host: '',
     port: 1,

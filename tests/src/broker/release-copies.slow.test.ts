@@ -44,9 +44,13 @@ const fromDirectory = async (files: Files, directory: string): Promise<BrokerOpt
   storage: { directory: unpack(files, directory) },
 });
 
+const fromClone = async (files: Files, directory: string): Promise<BrokerOptions> => ({
+  seed: unpack(files, directory),
+});
+
 const OPTIONS: Readonly<Record<string, (files: Files, directory: string) => Promise<BrokerOptions>>> = {
   cluster: async (files, directory) => ({ nodes: 3, storage: { directory: unpack(files, directory) } }),
-  clone: async (files, directory) => ({ seed: unpack(files, directory) }),
+  clone: fromClone,
   bucket: async (files, directory) => ({ storage: { directory: await restore(files, directory) } }),
   backup: async (files, directory) => ({ ...(await fromBackup(files, directory)), nodes: 3 }),
   restored: fromDirectory,
@@ -57,6 +61,7 @@ const OPTIONS: Readonly<Record<string, (files: Files, directory: string) => Prom
   'stated-backup': fromBackup,
   guessed: fromDirectory,
   imported: fromDirectory,
+  'inheriting-clone': fromClone,
 };
 
 const SINCE_0_2 = ['cluster', 'clone', 'bucket'];
@@ -72,6 +77,7 @@ const KINDS: Readonly<Record<string, readonly string[]>> = {
   '0.6.0': SINCE_0_4,
   '0.7.0': [...SINCE_0_4, 'marked'],
   '0.8.0': [...SINCE_0_4, 'stated', 'stated-backup', 'guessed', 'imported'],
+  '0.9.0': [...SINCE_0_4, 'inheriting-clone'],
 };
 
 async function topicLines({ bootstrapServers }: Broker): Promise<string[]> {
@@ -173,6 +179,7 @@ test("version 1 of a cluster's backup is restored completely", async () => {
 });
 
 test.each([
+  ['release-0.9.0/backup', 5],
   ['release-0.8.0/backup', 5],
   ['release-0.7.0/backup', 5],
   ['release-0.6.0/backup', 5],

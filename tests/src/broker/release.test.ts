@@ -12,6 +12,8 @@ import {
   DescribeAclsResponse,
   DescribeClientQuotasRequest,
   DescribeClientQuotasResponse,
+  DescribeClusterRequest,
+  DescribeClusterResponse,
   DescribeConfigsRequest,
   DescribeConfigsResponse,
   DescribeDelegationTokenRequest,
@@ -62,6 +64,7 @@ import {
 } from '../../../protocol/batch';
 import { isHold } from '../../../src/config/retention-settings';
 import { METADATA_VERSION_LEVEL } from '../../../src/metadata/features';
+import type { GroupReport } from '../../../src/telemetry/reports';
 import { MemoryDisk } from '../../../storage';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import { Lifetime } from '../../sim/scheduler';
@@ -396,4 +399,35 @@ test('a partition of 0.8.0 is still to grow to three replicas', async () => {
   const { broker } = await startFrom(join(__dirname, 'testdata', 'release-0.8.0', 'stated'));
   const { partitions } = broker.services.metadata.image.topicsByName.get('history')!;
   expect(partitions).toMatchObject([{ replicas: [1], wantedFactor: 3 }]);
+});
+
+/** Pyralog's own fields in the records of nodes, partitions and groups, and the holds of topics. */
+async function describeTaggedFields(broker: SimulatedBroker): Promise<string> {
+  const { nodes, topicsByName } = broker.broker.services.metadata.image;
+  const lines = [...nodes.values()].map(
+    ({ id, lacksAuthorizer }) => `node ${id} lacks an authorizer: ${lacksAuthorizer === true}`,
+  );
+  for (const { configs, name, partitions } of topicsByName.values()) {
+    const holds = [...configs.keys()].filter((key) => isHold(key, configs.get(key))).sort();
+    lines.push(`topic ${name} wants the factor ${partitions[0]!.wantedFactor}, and holds [${holds}]`);
+  }
+  const { report } = await broker.request(DescribeClusterRequest, DescribeClusterResponse, 2, {
+    includeClusterAuthorizedOperations: false,
+    reportQuery: Buffer.from(JSON.stringify({ name: 'groups' })),
+  });
+  for (const { group, lastTimeout, type } of JSON.parse(String(report)) as GroupReport[])
+    lines.push(`${type} group ${group} timed out: ${JSON.stringify(lastTimeout ?? null)}`);
+  return `\n${lines.sort().join('\n')}\n`;
+}
+
+test('the tagged fields and holds of 0.9.0 are read', async () => {
+  const path = join(__dirname, 'testdata', 'release-0.9.0', 'tagged');
+  const broker = await startFrom(path, {
+    'process.roles': 'broker,controller',
+    listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+    'controller.listener.names': 'CONTROLLER',
+    'controller.quorum.bootstrap.servers': 'localhost:9093',
+    'authorizer.class.name': 'none',
+  });
+  expectAsRecorded(path, (await describeContents(broker)) + (await describeTaggedFields(broker)));
 });

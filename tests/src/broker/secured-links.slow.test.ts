@@ -1,6 +1,6 @@
 // The simulated network has no TLS, so SASL_PLAINTEXT is the stronger protocol here.
 import { CreateAclsRequest, CreateAclsResponse } from '../../../protocol';
-import { encodeHello, LINK_CLIENT_ID } from '../../../src/cluster/hello';
+import { encodeHello, LINK_CLIENT_ID, linkFormats } from '../../../src/cluster/hello';
 import { Endpoint } from '../../sim/network';
 import { ruleOf } from '../../support/acls';
 import { ClusterWorld } from '../../support/cluster-world';
@@ -73,7 +73,14 @@ async function sendHello(cluster: ClusterWorld, port: number, user: 'alice' | nu
   if (user !== null) await logIn(cluster.world, client, { mechanism: 'PLAIN', user, password: 'a' });
   const identity = { nodeId: 7, incarnation: 'x', bootId: 'y' };
   client.sendBytes(
-    encodeHello({ ...identity, formats: [3, 3], clusterId: null, link: 1, host: '10.0.0.2', port: 7777 }),
+    encodeHello({
+      ...identity,
+      formats: linkFormats,
+      clusterId: null,
+      link: 1,
+      host: '10.0.0.2',
+      port: 7777,
+    }),
   );
   await cluster.pass(100);
   return client;

@@ -340,7 +340,7 @@ test('a node with another cluster, a used id or an unknown version is refused, a
   };
   expect({
     cluster: refusal({ clusterId: () => 'two' }),
-    version: refusal({ formats: [5, 6] }),
+    version: refusal({ formats: [6, 7] }),
   }).toMatchInlineSnapshot(`
 {
   "cluster": [
@@ -355,12 +355,12 @@ test('a node with another cluster, a used id or an unknown version is refused, a
   ],
   "version": [
     [
-      "warn Refusing a link from node 2: node 2 speaks versions 5 to 6 of the link between brokers, node 1 3 to 4. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
-      "warn Refused by node 2 (10.0.0.2:9092): node 1 speaks versions 3 to 4 of the link between brokers, node 2 5 to 6. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
+      "warn Refusing a link from node 2: node 2 speaks versions 6 to 7 of the link between brokers, node 1 4 to 5. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
+      "warn Refused by node 2 (10.0.0.2:9092): node 1 speaks versions 4 to 5 of the link between brokers, node 2 6 to 7. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
     ],
     [
-      "warn Refused by node 1 (10.0.0.1:9092): node 2 speaks versions 5 to 6 of the link between brokers, node 1 3 to 4. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
-      "warn Refusing a link from node 1: node 1 speaks versions 3 to 4 of the link between brokers, node 2 5 to 6. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
+      "warn Refused by node 1 (10.0.0.1:9092): node 2 speaks versions 6 to 7 of the link between brokers, node 1 4 to 5. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
+      "warn Refusing a link from node 1: node 1 speaks versions 4 to 5 of the link between brokers, node 2 6 to 7. Their releases are too far apart for a rolling upgrade: stop all nodes, and start them with the newer release (docs/operate/upgrading.md)",
     ],
   ],
 }
@@ -368,9 +368,9 @@ test('a node with another cluster, a used id or an unknown version is refused, a
 });
 
 test.each([
-  ['0.7.0', [1, 3], false],
-  ['0.8.0', [3, 3], true],
-  ['the next release', [4, 5], true],
+  ['0.8.0', [3, 3], false],
+  ['0.9.0', [3, 4], true],
+  ['the next release', [5, 6], true],
 ] as const)('a node of %s, with the versions %j, is accepted: %s', (_release, formats, isAccepted) => {
   const cluster = new Cluster(6, [1, 2], (node) => (node.nodeId === 2 ? { formats } : {}));
   cluster.advance(10_000);

@@ -30,8 +30,8 @@ type PeerRequest =
       readonly key: string;
       readonly id: string;
       readonly request: InstanceRequest;
-      /** Release 0.8.0 omits it, and sends no `arrived`. */
-      readonly reportsDelivery?: true;
+      /** Only release 0.9.0 reads it. Without it, that release counts a response as arrived at once. */
+      readonly reportsDelivery: true;
     };
 
 type PeerResponse =
@@ -305,7 +305,6 @@ export class Consumers {
         watchDelivery(listener) {
           watched.set(id, listener);
           if (watched.size > WATCHED_READS_MAX) watched.delete(watched.keys().next().value!);
-          if (!head.reportsDelivery) listener('arrived');
         },
       };
       const input = {

@@ -1,5 +1,5 @@
 // The simulated network has no TLS: link-matrix.slow.test.ts covers that.
-import { encodeHello } from '../../../../src/cluster/hello';
+import { encodeHello, linkFormats } from '../../../../src/cluster/hello';
 import { type AdminSource, syncState } from '../../../../src/services/admin/admin';
 import type { StopObstacle } from '../../../../src/telemetry/reports';
 import { ClusterWorld } from '../../../support/cluster-world';
@@ -157,7 +157,7 @@ test.each<[string, Settings]>([
           ...self,
           nodeId,
           bootId: 'other',
-          formats: [3, 3],
+          formats: linkFormats,
           clusterId: null,
           link: 1,
           host: '',

@@ -1,6 +1,6 @@
 // What a broker proves to another before either tells the other anything.
 import { withLogin } from '../../../../src/broker/links/link-login';
-import { encodeHello } from '../../../../src/cluster/hello';
+import { encodeHello, linkFormats } from '../../../../src/cluster/hello';
 import type { Network, Stream, StreamHandler } from '../../../../src/host/host';
 import type { SaslLogin } from '../../../../src/security/sasl/client';
 import { Lifetime } from '../../../sim/scheduler';
@@ -12,7 +12,7 @@ const hello = encodeHello({
   nodeId: 2,
   incarnation: 'i',
   bootId: 'b',
-  formats: [3, 3],
+  formats: linkFormats,
   clusterId: null,
   link: 0,
   host: '',

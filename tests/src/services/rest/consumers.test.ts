@@ -499,14 +499,6 @@ describe('the instances of three brokers', () => {
     expect((await readOne(2)).offset).toBe(1);
   });
 
-  test('count a response as arrived if the forwarding broker is of release 0.8.0', async () => {
-    await create(2);
-    await run(2, 'assign', assignment('t'));
-    const serve = handlers[2]!;
-    handlers[2] = (body) => serve(Buffer.from(String(body).replace(',"reportsDelivery":true', '')));
-    expect([(await readOne(0)).offset, (await readOne(0)).offset]).toEqual([0, 1]);
-  });
-
   test('send at most a megabyte through another broker, and release its memory', async () => {
     await write('large', ...Array(3).fill('x'.repeat(400_000)));
     await create(2, { ...CONFIG, sizeBytesMin: 1_200_006 });
