@@ -5,11 +5,16 @@ import { json, noBody, peerCall } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
 import { integerValue } from '../config/keys';
-import { diagnose, type PartitionProblem } from '../metadata/availability';
+import {
+  diagnose,
+  type PartitionProblem,
+  type PartitionState,
+  recoversByItself,
+} from '../metadata/availability';
 import { undrained } from '../metadata/controller/placement';
 import { Racks } from '../metadata/racks';
 import { originOf } from '../metadata/transitions';
-import type { Metadata, TopicImage } from '../metadata/types';
+import type { Metadata, PartitionImage, TopicImage } from '../metadata/types';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
 import type { ReplicaFault } from '../partition/types';
 import { cannotWrite, type FitnessView } from '../telemetry/unfit-reasons';
@@ -68,27 +73,46 @@ export class Availability {
   /** Yields once for each partition, null for a healthy one, so that the caller can pause in between. */
   *problems(): Generator<(PartitionProblem & { readonly leaderId: number }) | null> {
     const { config } = this.#options;
-    const metadata = this.#options.metadata();
-    const { brokers, topicsByName } = metadata.image;
+    const { brokers, topicsByName } = this.#options.metadata().image;
     const racks = new Racks(undrained(brokers, config));
     for (const topic of topicsByName.values()) {
-      const { id, name, partitions } = topic;
       const minInSyncCount = this.minInSyncCountOf(topic);
-      for (const partition of partitions) {
-        const { index, transition } = partition;
-        const { inSyncReplicas, leaderId } = metadata.leadership(id, index);
-        const state = {
-          replicas: originOf(partition),
-          leaderId,
-          inSyncReplicas,
-          minInSyncCount,
-          permitHolder: transition?.permit?.nodeId ?? -1,
-          faultOf: (nodeId: number) => this.faultOf(nodeId, id, index),
-        };
+      for (const partition of topic.partitions) {
+        const { index } = partition;
+        const faultOf = (nodeId: number) => this.faultOf(nodeId, topic.id, index);
+        const state = this.#stateOf(topic, partition, minInSyncCount, faultOf);
         const diagnosis = diagnose(state, brokers.size, racks);
-        yield diagnosis && { topic: name, partition: index, leaderId, ...diagnosis };
+        yield diagnosis && { topic: topic.name, partition: index, leaderId: state.leaderId, ...diagnosis };
       }
     }
+  }
+
+  /** It goes only by what brokers announce of themselves, because the faults of the last `refresh` may be long over. */
+  recoversByItself(topicId: string, index: number, acks: number, failedId = -1): boolean {
+    const { fitness, metadata } = this.#options;
+    const topic = metadata().image.topicsById.get(topicId);
+    const partition = topic?.partitions[index];
+    if (topic === undefined || partition === undefined) return false;
+    const faultOf = (nodeId: number): ReplicaFault | 'down' | null => {
+      const reason = fitness.reasonOf(nodeId);
+      if (cannotWrite(reason)) return reason;
+      if (nodeId === failedId) return 'disk-failed';
+      return this.faultOf(nodeId, topicId, index) === 'down' ? 'down' : null;
+    };
+    return recoversByItself(
+      this.#stateOf(topic, partition, acks === -1 ? this.minInSyncCountOf(topic) : 1, faultOf),
+    );
+  }
+
+  #stateOf(
+    topic: TopicImage,
+    partition: PartitionImage,
+    minInSyncCount: number,
+    faultOf: PartitionState['faultOf'],
+  ): PartitionState {
+    const { inSyncReplicas, leaderId } = this.#options.metadata().leadership(topic.id, partition.index);
+    const permitHolder = partition.transition?.permit?.nodeId ?? -1;
+    return { replicas: originOf(partition), leaderId, inSyncReplicas, minInSyncCount, permitHolder, faultOf };
   }
 
   minInSyncCountOf({ configs }: TopicImage): number {

@@ -189,6 +189,7 @@ journal.recent.bytes Maximum bytes of large batches that are kept in memory for 
 journal.spare.bytes Maximum size of deleted segment files that are kept for reuse. They never take more than a quarter of the free space.
 kafka.metrics.polling.interval.secs Interval between polls of metric reporters.
 kafka.metrics.reporters Classes that report metrics.
+kafkajs.direct.client.ids Client ids of KafkaJS consumers that get the true leaders instead of a gateway, or * for all clients. A listed producer can lose records, as it does with Kafka.
 leader.imbalance.check.interval.seconds Interval between checks for leaders that are not the preferred ones.
 listener.security.protocol.map Security protocol of each listener name.
 listeners Addresses to listen on, as NAME://host:port.

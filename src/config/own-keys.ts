@@ -182,6 +182,7 @@ export const ownKeys = [
   ['cluster.replace.after.ms', 'LONG', '900000', atLeast(-1), 'cluster-wide'],
   [DRAINED_BROKERS, 'LIST', '', any, 'cluster-wide'],
   ['explain.silenced.codes', 'LIST', '', any, 'cluster-wide'],
+  ['kafkajs.direct.client.ids', 'LIST', '', any, 'cluster-wide'],
   // Bytes per second that a broker sends to new replicas while clients write to it. -1: no limit.
   ['cluster.move.rate', 'LONG', '67108864', atLeast(-1), 'cluster-wide'],
   // The pause between two background comparisons of all replicas. -1: none.

@@ -101,6 +101,19 @@ export function diagnose(state: PartitionState, brokerCount: number, racks?: Rac
     : result('at-risk', 'shared-rack', `${risk} replicas, so its loss would stop writes`);
 }
 
+/**
+ * Whether the partition takes writes, or will after an election. Otherwise it waits for a broker, a disk or a replica that is
+ * behind, which can take any time.
+ */
+export function recoversByItself(state: PartitionState): boolean {
+  const { faultOf, inSyncReplicas, leaderId, minInSyncCount, permitHolder, replicas } = state;
+  const sound = replicas.filter((id) => faultOf(id) === null);
+  const mayContinueAlone = permitHolder < 0 ? replicas.length === 2 : sound.includes(permitHolder);
+  if (!mayContinueAlone && sound.length * 2 <= replicas.length) return false;
+  const copies = sound.includes(leaderId) ? sound.filter((id) => inSyncReplicas.includes(id)) : sound;
+  return copies.length >= Math.min(minInSyncCount, replicas.length);
+}
+
 function causeOf({ faultOf, inSyncReplicas, leaderId }: PartitionState, nodeId: number): string | null {
   const fault = faultOf(nodeId);
   if (fault !== null) return `broker ${nodeId} ${faultTexts[fault]}`;

@@ -62,7 +62,7 @@ export interface Dispatcher {
    * @returns Only its cost if the request has to wait for `RequestMemory`.
    * @throws RefusedRequestError  Unknown API key, unsupported version, or invalid header or body.
    */
-  start(frame: Frame, connection: ConnectionInfo): StartedRequest | RequestCost;
+  start(frame: Frame, connection: ConnectionInfo, arrivedMs: number): StartedRequest | RequestCost;
   /**
    * Logs the error of a handler with its stack, and returns the API's error response, or `'close'` if that
    * fails too.
@@ -114,7 +114,11 @@ export function dispatcher(
   };
 
   /** @throws DecodeError, RefusedRequestError */
-  const begin = (frame: Frame, connection: ConnectionInfo): StartedRequest | RequestCost => {
+  const begin = (
+    frame: Frame,
+    connection: ConnectionInfo,
+    arrivedMs: number,
+  ): StartedRequest | RequestCost => {
     const { apiKey, apiVersion } = peekApi(frame.buffer);
     const result = connection.session.checkApi(apiKey);
     if (result !== null && result.errorCode === undefined)
@@ -146,6 +150,7 @@ export function dispatcher(
       connection,
       permissions,
       arrival,
+      arrivedMs,
       lease: frame,
       broker: services,
     };
@@ -245,9 +250,9 @@ export function dispatcher(
   };
 
   return {
-    start(frame, connection) {
+    start(frame, connection, arrivedMs) {
       try {
-        return begin(frame, connection);
+        return begin(frame, connection, arrivedMs);
       } catch (error) {
         if (error instanceof DecodeError)
           throw new RefusedRequestError('invalid-request', `undecodable request: ${error.message}`);

@@ -49,6 +49,8 @@ export const OWN_CODES: Readonly<Record<string, Readonly<Record<string, string>>
     'no-subscribed-topic': 'No existing topic matches the subscription of a group.',
     'open-transaction': 'An open transaction holds up consumers with isolation.level=read_committed.',
     'poll-interval-exceeded': 'A consumer has left its group because the application did not poll in time.',
+    'producer-without-gateway':
+      'A KafkaJS producer is listed in kafkajs.direct.client.ids, so it can lose records.',
     'repeated-fetch': 'A consumer fetches the same offset again and again.',
     'started-at-end': 'A consumer began at the end of a topic, and does not receive its earlier records.',
     'unassigned-partition': 'Records wait in a partition that no member of the group was assigned.',

@@ -67,6 +67,8 @@ export interface ConnectionInfo {
     end(): void;
     /** The client sees the connection close. Requests that it has sent by then still run. */
     endWriting(): void;
+    /** Reads and starts no request for this long. The throttle time of a response does so by itself. */
+    throttle(throttleTimeMs: number): void;
   };
   /** See `turnAway`. */
   turnAwayAtMs?: number;
@@ -114,6 +116,8 @@ export interface BrokerServices {
   readonly availability: {
     refresh(done: () => void): void;
     problems(): Iterable<(PartitionProblem & { readonly leaderId: number }) | null>;
+    /** See `recoversByItself` in src/metadata/availability.ts. `failedId` is a broker whose replica has just reported a storage error. */
+    recoversByItself(topicId: string, index: number, acks: number, failedId?: number): boolean;
   };
   linkFaults(): LinkFaultReport[];
   readonly stopCheck: { check(nodeId: number, done: (obstacles: StopObstacle[]) => void): void };
@@ -196,6 +200,8 @@ export interface RequestContext {
   readonly arrival: MetadataImage;
   /** The metadata before the request waited for the current ACLs. Absent if it has not. */
   readonly firstArrival?: MetadataImage;
+  /** When the request was read, on the monotonic clock. It may have waited for earlier ones since. */
+  readonly arrivedMs: number;
   /** The request's frame. Retain it to use views of the frame after the response. */
   readonly lease: Lease;
   readonly broker: BrokerServices;
@@ -216,7 +222,7 @@ export interface RequestContext {
  * `response` must still settle, since that releases the request's memory.
  * `sent`: called once when the response is written or the connection is closed, to release read buffers.
  * `closes`: the connection closes after the response.
- * `hurry`: makes a long poll respond with what there is, even if it has not begun to wait yet.
+ * `hurry`: makes a fetch respond without waiting for records or memory, even if it has not begun to wait yet.
  * `forwardedSizeBytes`: the part of a Produce request that other brokers serve, and charge to the client's quota.
  */
 export interface Handled<Response> {

@@ -4,8 +4,9 @@
  */
 import { asOffset, ErrorCode, FetchRequest, FetchResponse, type InputOf } from '../../../protocol';
 import { isRackAwareSelector } from '../../config/built-in-classes';
+import { asIs, delayed } from '../../handlers/common/delayed';
 import type { Handled, Handler, RequestContext } from '../../handlers/common/handler';
-import type { FetchMemory } from '../../partition/fetch-memory';
+import { KafkaJsVersion } from '../kafkajs-signs';
 import { type Routes, SEARCH_MS_MAX } from './routes';
 import { allEnded, hasMoved, layouts, type Part, SplitRequest } from './split-request';
 
@@ -16,7 +17,7 @@ type Requested = FetchRequest['topics'][number]['partitions'][number];
 const PAUSE_MS = 50;
 /** A gateway declines fetch sessions, as any broker may. */
 const WITHOUT_SESSION = { sessionId: 0, sessionEpoch: -1 };
-/** A leader ends the long poll of a tunnel when the next Fetch arrives. */
+/** A leader ends a tunnel's wait for records or memory when the next Fetch arrives. */
 const EMPTY_FETCH = {
   request: FetchRequest,
   response: FetchResponse,
@@ -41,9 +42,11 @@ const hasNews = ({ errorCode, responses, throttleTimeMs }: Response): boolean =>
 export class ForwardedFetches {
   /** Since when every response has lacked a partition whose leader was not found. */
   #incompleteSinceMs: number | null = null;
+  /** A leader that was hurried while it waited for memory. It goes first next time, so that all partitions advance. */
+  #firstId: number | undefined;
 
   /**
-   * @param isFormerGateway  The client changes to another gateway when it next refreshes its metadata, even while a long poll
+   * @param isFormerGateway  The client turns to another broker when it next refreshes its metadata, even while a long poll
    *   waits here. It would then get the same records from both. So such a poll only wakes the client, and returns no records.
    */
   handle(
@@ -51,62 +54,116 @@ export class ForwardedFetches {
     inner: Handler,
     context: RequestContext,
     routes: Routes,
-    isFormerGateway: () => boolean,
+    isFormerGateway: (leaderIds: readonly number[]) => boolean,
   ): Handled<Response> & { readonly response: Promise<Response>; readonly hurry: () => void } {
-    const { connection } = context;
     let maxWaitMs = request.maxWaitMs;
-    const wasFormer = isFormerGateway();
-    let poll = new Poll({ ...request, maxWaitMs: wasFormer ? 0 : maxWaitMs }, inner, context, routes);
+    let poll = new Poll(request, inner, context, routes);
+    const { split } = poll;
+    const isFormer = (): boolean => isFormerGateway(split.parts.map(split.targetOf));
+    const wasFormer = isFormer();
     const hurry = (): void => {
       maxWaitMs = 0;
       poll.hurry();
     };
     const respond = async (): Promise<Response> => {
-      await poll.run();
-      if (!wasFormer && isFormerGateway())
-        for (const part of poll.split.parts) poll.split.setError(part, ErrorCode.NONE);
-      poll.split.countTraffic('reads', ({ result }) => lengthOf(result));
-      const isWhole = !this.#hideMoves(poll.split, context);
-      const response = poll.split.response<Response>();
+      await poll.run(wasFormer ? 0 : maxWaitMs, this.#firstId);
+      this.#firstId = nextFirstId(split.parts, this.#firstId);
+      if (!wasFormer && isFormer()) for (const part of split.parts) withhold(part);
+      redirectToRack(split.parts, request, context);
+      await addHighWatermarks(split, context);
+      split.countTraffic('reads', ({ result }) => lengthOf(result));
+      const isWhole = context.header.apiVersion !== KafkaJsVersion.fetch || !this.#hideMoves(split, context);
+      const response = split.response<Response>();
       if (hasNews(response) || maxWaitMs <= 0) return response;
       if (!isWhole) await routes.pause(Math.min(maxWaitMs, PAUSE_MS));
       else if (wasFormer) {
         poll.release();
         poll = new Poll({ ...request, maxBytes: 1 }, inner, context, routes);
-        await poll.run();
+        await poll.run(maxWaitMs);
       }
       return response;
     };
     const response = respond().finally(() => {
-      connection.endLongPoll = undefined;
+      context.connection.endLongPoll = undefined;
     });
     return { response, hurry, cancelled: hurry, sent: () => poll.release() };
   }
 
   /**
-   * Replaces the errors of partitions that are changing their leader with empty results, because KafkaJS would rebalance its
-   * group. Errors that last make it look for another gateway. Returns whether it has replaced any.
+   * Leaves out the partitions whose leader was not found, because KafkaJS would drop the response and rebalance its group. An
+   * error that lasts makes it look for another gateway, unless there is no leader to find. Returns whether it has left out any.
    */
   #hideMoves(split: SplitRequest<Requested>, { broker }: RequestContext): boolean {
-    const moved = split.parts.filter((part) => hasMoved(part) && split.leaderOf(part) !== null);
+    const isMoved = (part: Part<Requested>): boolean => hasMoved(part) && split.leaderOf(part) !== null;
+    const moved = split.parts.filter(isMoved);
     const nowMs = broker.host.monotonic.nowMs();
-    const sinceMs = this.#incompleteSinceMs ?? nowMs;
-    const hides = moved.length > 0 && nowMs - sinceMs < SEARCH_MS_MAX;
+    const sinceMs = moved.every((part) => isOffline(split, part)) ? null : (this.#incompleteSinceMs ?? nowMs);
+    const hides = moved.length > 0 && nowMs - (sinceMs ?? nowMs) < SEARCH_MS_MAX;
     this.#incompleteSinceMs = hides ? sinceMs : null;
-    if (hides) for (const part of moved) split.setError(part, ErrorCode.NONE);
+    if (hides) split.parts = split.parts.filter((part) => !isMoved(part));
     return hides;
   }
 }
 
-/** One request to each leader. */
+const isOffline = (split: SplitRequest<Requested>, part: Part<Requested>): boolean =>
+  split.leaderOf(part) === -1 && !split.recovers(part);
+
+function withhold(part: Part<Requested>, changes: object = {}): void {
+  part.result = { ...part.result, abortedTransactions: [], records: [], ...changes };
+}
+
+/** A leader without memory responds with a throttle time. Several of them take turns. */
+function nextFirstId(parts: readonly Part<Requested>[], lastId = -1): number | undefined {
+  const ids = parts.flatMap(({ nodeId, throttleTimeMs }) => (throttleTimeMs > 0 ? nodeId : []));
+  return ids.sort((one, other) => one - other).find((id) => id > lastId) ?? ids[0];
+}
+
+const selectsByRack = ({ broker }: RequestContext): boolean =>
+  isRackAwareSelector(broker.config.value('replica.selector.class') ?? '');
+
+/** A leader in the consumer's rack names no replica to read from (KIP-392), because it takes the consumer to be there already. */
+function redirectToRack(
+  parts: readonly Part<Requested>[],
+  { rackId }: FetchRequest,
+  context: RequestContext,
+): void {
+  const { config, metadata } = context.broker;
+  if (rackId === '' || rackId === config.rack || !selectsByRack(context)) return;
+  for (const part of parts)
+    if (part.result.errorCode === ErrorCode.NONE && metadata.image.brokers.get(part.nodeId)?.rack === rackId)
+      withhold(part, { preferredReadReplica: part.nodeId });
+}
+
+/** A throttled leader lists no partitions. Java's consumer needs all of them, and others compute their lag from any result. */
+async function addHighWatermarks(split: SplitRequest<Requested>, { broker }: RequestContext): Promise<void> {
+  const parts = split.parts.filter(
+    ({ result }) => result.errorCode === ErrorCode.NONE && result.highWatermark === -1,
+  );
+  if (parts.length === 0) return;
+  const places = parts.map(({ index, topicId = '' }) => [topicId, index] as const);
+  const offsets = await delayed<readonly number[]>((respond) => broker.endOffsets(places, respond(asIs)));
+  for (const [at, part] of parts.entries()) {
+    if (offsets[at]! < 0) split.setError(part, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    else withhold(part, { highWatermark: offsets[at] });
+  }
+}
+
+/**
+ * One request to each leader. Brokers never wait for each other's memory: once a leader has its response, no other one waits,
+ * and the gateway reserves room for all responses at once, in an account that no leader needs.
+ */
 class Poll {
   readonly split: SplitRequest<Requested>;
+  /** Of the leaders' responses, until the client's socket has taken them. It belongs to `FetchMemory`. */
+  reservedBytes = 0;
+  /** Ends the wait for records. */
+  hurry = (): void => {};
+  readonly #hurried = delayed<void>((respond) => (this.hurry = respond(() => {})));
   readonly #request: FetchRequest;
   readonly #context: RequestContext;
   readonly #routes: Routes;
-  readonly #memory: ForwardedRecords;
-  /** The brokers that may still be waiting for records. */
-  readonly #waitingIds = new Set<number>();
+  /** The responses that wait in their tunnels for memory. */
+  readonly #offers: { readonly sizeBytes: number; readonly admit: (isAdmitted: boolean) => void }[] = [];
   #here: Handled<unknown> | null = null;
 
   constructor(request: FetchRequest, inner: Handler, context: RequestContext, routes: Routes) {
@@ -114,48 +171,67 @@ class Poll {
     this.#request = request;
     this.#context = context;
     this.#routes = routes;
-    this.#memory = new ForwardedRecords(context.broker.fetchMemory);
   }
 
-  async run(): Promise<void> {
+  /** @param firstId  This leader is asked before the others, and is not hurried. */
+  async run(maxWaitMs: number, firstId?: number): Promise<void> {
+    const { split } = this;
     const { broker, connection } = this.#context;
-    const shares = Map.groupBy(this.split.parts, (part) =>
-      this.#isNearby(part) ? broker.nodeId : this.split.targetOf(part),
+    const shares = [
+      ...Map.groupBy(split.parts, (part) => (this.#isNearby(part) ? broker.nodeId : split.targetOf(part))),
+    ];
+    const maxBytes = Math.min(
+      Math.ceil(this.#request.maxBytes / shares.length),
+      this.#routes.memory.shareBytes,
     );
-    const maxBytes = Math.ceil(Math.min(this.#request.maxBytes, broker.fetchMemory.shareBytes) / shares.size);
-    const asked = [...shares].map(([nodeId, parts]) => {
-      const { done, here } = this.split.ask(
-        nodeId,
-        parts,
-        { ...WITHOUT_SESSION, maxBytes },
-        this.#memory.admit,
-      );
-      this.#here ??= here;
-      if (nodeId >= 0 && this.#request.maxWaitMs > 0) this.#waitingIds.add(nodeId);
-      return done.finally(() => {
-        this.#waitingIds.delete(nodeId);
-        this.hurry();
-        if (!parts.some(({ result }) => hasRecords(result))) return;
-        // These records hold memory until the response is sent, so nothing else of it may wait for memory.
-        this.#memory.giveUp();
-        this.#here?.cancelled?.();
-      });
-    });
-    connection.endLongPoll = () => this.hurry();
-    await allEnded(asked);
+    const ask = (waitMs: number, [nodeId, parts]: (typeof shares)[number]) =>
+      this.#ask(nodeId, parts, { ...WITHOUT_SESSION, maxBytes, maxWaitMs: waitMs });
+    const asked = shares.filter(([nodeId]) => nodeId === firstId).map((share) => ask(0, share));
+    if (asked.length > 0) await asked[0]!.ready;
+    for (const share of shares) if (share[0] !== firstId) asked.push(ask(maxWaitMs, share));
+    connection.endLongPoll = this.hurry;
+    const waking = asked.filter(({ parts }) => !parts.every((part) => isOffline(split, part)));
+    if (waking.length > 0) await Promise.race([this.#hurried, ...waking.map(({ ready }) => ready)]);
+    for (const one of asked) one.hurry();
+    await Promise.all(asked.map(({ ready }) => ready));
+    const isAdmitted = await this.#reserve(this.#offers.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
+    for (const { admit } of this.#offers) admit(isAdmitted);
+    await allEnded(asked.map(({ done }) => done));
+    if (isAdmitted) return;
+    // The leaders are still there, and the next fetch gets their records again.
+    for (const part of split.parts)
+      if (part.nodeId >= 0 && part.nodeId !== broker.nodeId) split.setError(part, ErrorCode.NONE);
   }
 
-  hurry(): void {
-    for (const nodeId of this.#waitingIds) {
-      this.#waitingIds.delete(nodeId);
-      if (nodeId === this.#context.broker.nodeId) this.#here!.hurry?.();
-      else void this.#routes.send(nodeId, this.#context, EMPTY_FETCH);
-    }
+  /** `ready` resolves when the broker has its response, or has failed. */
+  #ask(nodeId: number, parts: readonly Part<Requested>[], changes: Readonly<Record<string, number>>) {
+    let isReady = false;
+    let onReady = (): void => {};
+    const ready = delayed<unknown>((respond) => (onReady = respond(() => (isReady = true))));
+    const { done, here } = this.split.ask(nodeId, parts, changes, (sizeBytes, admit) => {
+      this.#offers.push({ sizeBytes, admit });
+      onReady();
+    });
+    done.then(onReady, onReady);
+    this.#here ??= here;
+    const hurry = (): void => {
+      if (here !== null) here.hurry?.();
+      else if (!isReady && nodeId >= 0) void this.#routes.send(nodeId, this.#context, EMPTY_FETCH);
+    };
+    return { parts, ready, done, hurry };
+  }
+
+  #reserve(sizeBytes: number): boolean | Promise<boolean> {
+    const { memory } = this.#routes;
+    return (
+      memory.maybeReserve(this, sizeBytes) ||
+      delayed((respond) => memory.wait(this, sizeBytes, respond(asIs)))
+    );
   }
 
   release(): void {
     this.#here?.sent?.();
-    this.#memory.release();
+    if (this.reservedBytes > 0) this.#routes.memory.settle(this, 0);
   }
 
   /**
@@ -169,50 +245,10 @@ class Poll {
     const replica = partitions.get(topicId, index);
     const offset = asOffset(data.fetchOffset);
     return (
-      isRackAwareSelector(config.value('replica.selector.class') ?? '') &&
+      selectsByRack(this.#context) &&
       replica?.checkReplica(-1) === ErrorCode.NONE &&
       offset >= replica.startOffset &&
       offset <= replica.endOffset
     );
-  }
-}
-
-/** Counts the leaders' responses towards `fetch.unsent.bytes`, from their first byte until the client's socket has taken them. */
-class ForwardedRecords {
-  /** Belongs to `FetchMemory`. */
-  reservedBytes = 0;
-  readonly #memory: FetchMemory;
-  #mayWait = true;
-  /** Of the response that waits. */
-  #waiting: ((isAdmitted: boolean) => void) | null = null;
-
-  constructor(memory: FetchMemory) {
-    this.#memory = memory;
-  }
-
-  /** Only the first response waits for memory, or fetches could wait for each other. The next fetch gets the others again. */
-  readonly admit = (sizeBytes: number, done: (isAdmitted: boolean) => void): void => {
-    if (this.#waiting !== null) return done(false);
-    if (this.#memory.maybeReserve(this, this.reservedBytes + sizeBytes)) return done(true);
-    if (this.reservedBytes > 0 || !this.#mayWait) return done(false);
-    this.#waiting = done;
-    this.#memory.wait(this, sizeBytes, (isGranted) => this.#endWait(isGranted));
-  };
-
-  giveUp(): void {
-    this.#mayWait = false;
-    if (this.#waiting !== null) this.#memory.stopWaiting(this);
-    this.#endWait(false);
-  }
-
-  #endWait(isAdmitted: boolean): void {
-    const done = this.#waiting;
-    this.#waiting = null;
-    done?.(isAdmitted);
-  }
-
-  release(): void {
-    this.giveUp();
-    if (this.reservedBytes > 0) this.#memory.settle(this, 0);
   }
 }

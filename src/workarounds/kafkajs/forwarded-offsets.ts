@@ -11,13 +11,14 @@ export function forwardOffsets(
   routes: Routes,
 ): Handled<unknown> {
   const { monotonic } = context.broker.host;
-  const deadlineMs = monotonic.nowMs() + SEARCH_MS_MAX;
+  const deadlineMs = context.arrivedMs + SEARCH_MS_MAX;
   const split = new SplitRequest(layout, request, inner, context, routes);
   let isCancelled = false;
   const respond = async (): Promise<unknown> => {
     const shares = Map.groupBy(split.parts, split.targetOf);
     await allEnded([...shares].map(([nodeId, parts]) => split.ask(nodeId, parts).done));
-    await split.repeat((part) => hasMoved(part) && !isCancelled && monotonic.nowMs() < deadlineMs);
+    const isOver = (): boolean => isCancelled || monotonic.nowMs() >= deadlineMs;
+    await split.repeat((part) => hasMoved(part) && !isOver() && split.recovers(part));
     return split.response();
   };
   const cancelled = (): void => {

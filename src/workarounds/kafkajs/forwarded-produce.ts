@@ -16,19 +16,27 @@ type Batch = Part<ProduceRequest['topicData'][number]['partitionData'][number]>;
  */
 const EARLY_MS_MAX = 1_000;
 
+/** A leader may be slow or throttle the client, and its queue must not take the memory of this broker's other clients. */
+const QUEUED_BYTES_MAX = 1024 * 1024;
+
 /** The unfinished batches of one partition. */
 interface Lane {
   count: number;
   /** Where all of them went; null once one must be repeated. */
   nodeId: number | null;
+  /** The first failure since the last success. All batches share one search, so that they do not pile up behind each other's. */
+  failedMs: number | null;
 }
 
 const keyOf = ({ index, topicId }: Batch): string => `${topicId} ${index}`;
+const hasFailed = ({ result }: Batch): boolean => result.errorCode !== ErrorCode.NONE;
 
 export class ForwardedProduces {
   readonly #lanes = new Map<string, Lane>();
   /** Resolves when all requests so far have their responses. It never rejects. */
   #finished: Promise<void> = Promise.resolve();
+  #queuedBytes = 0;
+  #isThrottled = false;
 
   /** `context.sequenceReuse` is set if the client is KafkaJS. */
   handle(
@@ -39,42 +47,46 @@ export class ForwardedProduces {
   ): Handled<Response> {
     const produce = new ForwardedProduce(request, inner, context, routes);
     const earlier = this.#finished;
-    const { batches, targetOf } = produce;
-    const wouldOvertake = batches.some((batch) => {
+    const { forwardedSizeBytes, split } = produce;
+    const wouldOvertake = split.parts.some((batch) => {
       const lane = this.#lanes.get(keyOf(batch));
-      return lane !== undefined && lane.nodeId !== targetOf(batch);
+      return lane !== undefined && lane.count > 0 && lane.nodeId !== split.targetOf(batch);
     });
+    const isFull = this.#queuedBytes > (this.#isThrottled ? 0 : QUEUED_BYTES_MAX);
     const start = () => this.#start(produce, earlier);
-    const started = wouldOvertake ? earlier.then(start) : start();
+    const started = wouldOvertake || isFull ? earlier.then(start) : start();
     const response = started instanceof Promise ? started.then(({ done }) => done) : started.done;
-    this.#finished = Promise.allSettled([earlier, response]).then(() => {});
-    return {
-      response,
-      ordered:
-        started instanceof Promise
-          ? started.then(({ ordered }) => (ordered === 'now' ? undefined : ordered))
-          : started.ordered,
-      cancelled: () => produce.cancel(),
-      forwardedSizeBytes: produce.forwardedSizeBytes,
-    };
+    this.#queuedBytes += forwardedSizeBytes;
+    const dequeued = response.finally(() => (this.#queuedBytes -= forwardedSizeBytes));
+    this.#finished = Promise.allSettled([earlier, dequeued]).then(() => {});
+    const ordered =
+      started instanceof Promise
+        ? started.then(({ ordered }) => (ordered === 'now' ? undefined : ordered))
+        : started.ordered;
+    return { response, ordered, cancelled: () => produce.cancel(), forwardedSizeBytes };
   }
 
   #start(produce: ForwardedProduce, earlier: Promise<void>) {
+    const batches = produce.split.parts;
     const { done, ordered } = produce.send();
-    const lanes = produce.batches.map((batch) => {
-      const lane = this.#lanes.getOrInsert(keyOf(batch), { count: 0, nodeId: batch.nodeId });
-      lane.count++;
-      return { batch, lane };
-    });
+    const laneOf = (batch: Batch): Lane =>
+      this.#lanes.getOrInsert(keyOf(batch), { count: 0, nodeId: null, failedMs: null });
+    for (const batch of batches) if (laneOf(batch).count++ === 0) laneOf(batch).nodeId = batch.nodeId;
+    const mustRepeat = (batch: Batch): boolean => produce.mustRepeat(batch, laneOf(batch));
     const finish = async (): Promise<Response | null | 'close'> => {
       try {
         await done;
-        const failed = lanes.filter(({ batch }) => produce.mustRepeat(batch));
-        for (const { lane } of failed) lane.nodeId = null;
-        if (failed.length > 0) await earlier.then(() => produce.repeat());
+        const failed = produce.split.parts.filter(mustRepeat);
+        for (const batch of failed) laneOf(batch).nodeId = null;
+        if (failed.length > 0) await earlier.then(() => produce.repeat(mustRepeat));
+        this.#isThrottled = batches.some(({ throttleTimeMs }) => throttleTimeMs > 0);
         return produce.response();
       } finally {
-        for (const { batch, lane } of lanes) if (--lane.count === 0) this.#lanes.delete(keyOf(batch));
+        for (const batch of batches) {
+          const lane = laneOf(batch);
+          if (!hasFailed(batch)) lane.failedMs = null;
+          if (--lane.count === 0 && lane.failedMs === null) this.#lanes.delete(keyOf(batch));
+        }
       }
     };
     return { done: finish(), ordered };
@@ -83,14 +95,12 @@ export class ForwardedProduces {
 
 /** One request. */
 class ForwardedProduce {
-  readonly batches: readonly Batch[];
-  readonly targetOf: (batch: Batch) => number;
+  readonly split: SplitRequest<Batch['data']>;
   readonly #request: ProduceRequest;
   readonly #context: RequestContext;
-  readonly #split: SplitRequest<Batch['data']>;
-  readonly #arrivedMs: number;
   /** Other clients retry correctly, and decide themselves whether to risk a duplicate. */
-  #mayRepeat: boolean;
+  readonly #isKafkaJs: boolean;
+  #isAbandoned = false;
 
   constructor(request: ProduceRequest, inner: Handler, context: RequestContext, routes: Routes) {
     // With acks 0, a rejection by a leader would go unnoticed.
@@ -101,63 +111,85 @@ class ForwardedProduce {
     };
     this.#request = request;
     this.#context = context;
-    this.#split = new SplitRequest(layouts.produce, acknowledged, inner, context, routes);
-    this.#arrivedMs = context.broker.host.monotonic.nowMs();
-    this.#mayRepeat = context.sequenceReuse !== undefined;
-    this.batches = this.#split.parts;
-    this.targetOf = this.#split.targetOf;
+    this.split = new SplitRequest(layouts.produce, acknowledged, inner, context, routes);
+    this.#isKafkaJs = context.sequenceReuse !== undefined;
+    // An error could cost these their records.
+    this.split.waitsForDisks = !this.#isKafkaJs || request.acks === 0;
   }
 
   get forwardedSizeBytes(): number {
-    const forwarded = this.batches.filter((batch) => this.targetOf(batch) !== this.#context.broker.nodeId);
+    const { parts, targetOf } = this.split;
+    const forwarded = parts.filter((batch) => targetOf(batch) !== this.#context.broker.nodeId);
     return forwarded.reduce((sum, { data }) => sum + (data.records?.length ?? 0), 0);
   }
 
-  /** The client will send the records again, so a repetition here would duplicate them. */
+  /** The client will send the records again, so sending them from here would duplicate them. */
   cancel(): void {
-    this.#mayRepeat &&= this.#request.acks === 0;
+    this.#isAbandoned = this.#isKafkaJs && this.#request.acks !== 0;
   }
 
+  /**
+   * KafkaJS repeats its whole call after any error, and would store the good batches each time. So they wait for those that are
+   * expected to fail, and are sent by `repeat` if these succeed after all.
+   */
   send(): { readonly done: Promise<void>; readonly ordered: Promise<void> | 'now' } {
-    const asked = [...Map.groupBy(this.batches, this.targetOf)].map(([nodeId, batches]) =>
-      this.#ask(nodeId, batches),
-    );
-    const done = allEnded(asked.map((one) => one.done));
+    const { split } = this;
+    const { acks } = this.#request;
+    const doomed =
+      this.#isKafkaJs && acks !== 0 ? split.parts.filter((one) => !split.recovers(one, acks)) : [];
+    const first = this.#isAbandoned ? [] : doomed.length > 0 ? doomed : split.parts;
+    const asked = [...Map.groupBy(first, split.targetOf)].map(([nodeId, own]) => this.#ask(nodeId, own));
+    const done = allEnded(asked.map((one) => one.done)).then(() => {
+      if (doomed.some(hasFailed)) split.parts = doomed;
+    });
     // A tunnel keeps the order by itself. This broker's handler says nothing about it if it responds at once.
     const { ordered, response } = asked.find(({ here }) => here !== null)?.here ?? {};
     return { done, ordered: ordered ?? (response instanceof Promise ? response.then(() => {}) : 'now') };
   }
 
-  readonly mustRepeat = (batch: Batch): boolean => {
+  /** Responses keep their order, so a batch that waits in vain would delay the client's other topics. */
+  mustRepeat(batch: Batch, lane: Lane): boolean {
+    const { arrivedMs, broker } = this.#context;
+    const { acks, timeoutMs } = this.#request;
     const { errorCode } = batch.result;
-    if (errorCode === ErrorCode.NONE || !this.#mayRepeat) return false;
-    const waitedMs = this.#context.broker.host.monotonic.nowMs() - this.#arrivedMs;
-    if (waitedMs >= Math.min(this.#request.timeoutMs, SEARCH_MS_MAX)) return false;
-    if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return waitedMs < EARLY_MS_MAX;
+    const isEarly = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     // NOT_ENOUGH_REPLICAS also stands for a transaction coordinator that is moving.
-    return hasMoved(batch) || errorCode === ErrorCode.NOT_ENOUGH_REPLICAS;
-  };
+    const lacksReplicas = errorCode === ErrorCode.NOT_ENOUGH_REPLICAS;
+    if (!(isEarly || lacksReplicas || hasMoved(batch)) || !this.#isKafkaJs || this.#isAbandoned) return false;
+    // After an election, only the new leader knows which replicas are in sync.
+    if (!this.split.recovers(batch, lacksReplicas ? acks : 1)) return false;
+    const nowMs = broker.host.monotonic.nowMs();
+    if (isEarly) return nowMs - arrivedMs < Math.min(timeoutMs, EARLY_MS_MAX);
+    lane.failedMs ??= nowMs;
+    // A client does not wait for a request with acks 0, which a quota may have held back for minutes.
+    if (acks !== 0 && nowMs - arrivedMs >= Math.min(timeoutMs, SEARCH_MS_MAX)) return false;
+    return nowMs - lane.failedMs < SEARCH_MS_MAX;
+  }
 
-  repeat(): Promise<void> {
-    return this.#split.repeat(this.mustRepeat, (nodeId, batches) => this.#ask(nodeId, batches).done);
+  repeat(mustRepeat: (batch: Batch) => boolean): Promise<void> {
+    return this.split.repeat(mustRepeat, (nodeId, batches) => this.#ask(nodeId, batches).done);
   }
 
   response(): Response | null | 'close' {
-    this.#split.countTraffic('writes', ({ data }) => data.records?.length ?? 0);
-    const response = this.#split.response<Response>();
+    const { broker, connection } = this.#context;
+    this.split.countTraffic('writes', ({ data }) => data.records?.length ?? 0);
+    const response = this.split.response<Response>();
     if (this.#request.acks !== 0) return response;
-    const hasFailed = this.batches.some(({ result }) => result.errorCode !== ErrorCode.NONE);
-    return hasFailed ? closeInsteadOf(response, this.#request, this.#context) : null;
+    connection.client?.throttle(response.throttleTimeMs ?? 0);
+    if (!this.split.parts.some(hasFailed)) return null;
+    const close = closeInsteadOf(response, this.#request, this.#context);
+    // KafkaJS would only connect again, and lose the records for other partitions that are on their way.
+    return this.#isKafkaJs && !broker.fitness.isOutdated ? null : close;
   }
 
   #ask(nodeId: number, batches: readonly Batch[]) {
     // A leader writes offset, epoch and time into the header, and can lose its leadership afterwards.
-    const headers = this.#mayRepeat && nodeId === this.#context.broker.nodeId ? batches.map(headerOf) : [];
-    const { done, here } = this.#split.ask(nodeId, batches);
+    const headers = this.#isKafkaJs && nodeId === this.#context.broker.nodeId ? batches.map(headerOf) : [];
+    const { done, here } = this.split.ask(nodeId, batches);
     const restored = done.finally(() => {
       here?.sent?.();
       for (const [at, header] of headers.entries())
-        if (batches[at]!.result.errorCode !== ErrorCode.NONE) restoreHeader(batches[at]!, header);
+        if (hasFailed(batches[at]!)) restoreHeader(batches[at]!, header);
     });
     return { done: restored, here };
   }

@@ -2,6 +2,7 @@
 import { crc32c } from '../../../protocol/batch';
 import { json, noBody, peerCall, peerNotice } from '../../cluster/peer-message';
 import type { PeerIdentity, Peers } from '../../cluster/types';
+import { listElements } from '../../config/keys';
 import { delayed } from '../../handlers/common/delayed';
 import type { RequestContext } from '../../handlers/common/handler';
 import { reachableBrokers } from '../../handlers/common/topics';
@@ -17,6 +18,14 @@ const hasRoomCall = peerCall({
 /** The checksum of a client id that the sender is about to give a gateway. */
 const clientNotice = peerNotice({ name: 'gateway.client', since: '0.9.0', body: json<number>() });
 
+export const DIRECT_CLIENT_IDS = 'kafkajs.direct.client.ids';
+
+/** Whether the operator wants this client to get the true leaders. */
+export function isListed({ broker, header }: RequestContext): boolean {
+  const ids = broker.config.value(DIRECT_CLIENT_IDS);
+  return Boolean(ids) && listElements(ids!).some((id) => id === '*' || id === header.clientId);
+}
+
 const CLIENTS_MAX = 10_000;
 const checksumOf = ({ header }: RequestContext): number => crc32c(Buffer.from(header.clientId ?? ''));
 
@@ -27,7 +36,7 @@ interface Answers {
   readonly nodeId: number;
   readonly bootId: string;
   /** null until its first answer. */
-  last: boolean | 'unsupported' | null;
+  last: boolean | null;
   next: Promise<void> | null;
 }
 
@@ -86,19 +95,15 @@ export class Gateways {
     await Promise.all(brokers.filter(({ last }) => last === null).map(({ next }) => next));
   }
 
-  /** Whether a connected broker is known to run a release without gateways. It asks those that have never answered. */
-  hasOldBroker(context: RequestContext): boolean {
-    const brokers = this.#otherBrokers(context);
-    for (const answers of brokers) if (answers.last === null) answers.next ??= this.#ask(answers);
-    return brokers.some(({ last }) => last === 'unsupported');
-  }
-
-  /** Whether the client may be given another gateway than this broker when it next refreshes its metadata. */
-  isFormer(context: RequestContext): boolean {
-    if (!this.knows(context)) return false;
-    const listedIds = reachableBrokers(context).map(({ broker }) => broker.id);
-    const { nodeId } = context.broker;
-    return (this.choose(context, listedIds) ?? nodeId) !== nodeId;
+  /** Whether the client may turn to another broker for some of these leaders' partitions when it next refreshes its metadata. */
+  isFormer(context: RequestContext, leaderIds: readonly number[]): boolean {
+    for (const answers of this.#otherBrokers(context))
+      if (answers.last === null) answers.next ??= this.#ask(answers);
+    const gatewayId = this.choose(
+      context,
+      reachableBrokers(context).map(({ broker }) => broker.id),
+    );
+    return leaderIds.some((id) => id >= 0 && (gatewayId ?? id) !== context.broker.nodeId);
   }
 
   #otherBrokers({ broker }: RequestContext): Answers[] {
@@ -115,16 +120,14 @@ export class Gateways {
 
   async #ask(answers: Answers): Promise<void> {
     answers.last = await delayed<Answers['last']>((respond) => {
-      const done = respond((answer: Answers['last']) => answer ?? answers.last);
-      hasRoomCall.send(this.#peers, answers.nodeId, null, CALL_TIMEOUT_MS, (error, hasRoom) =>
-        done(error?.isUnsupported ? 'unsupported' : hasRoom),
-      );
+      const done = respond((_error: unknown, hasRoom?: boolean | null) => hasRoom ?? answers.last);
+      hasRoomCall.send(this.#peers, answers.nodeId, null, CALL_TIMEOUT_MS, done);
     });
     answers.next = null;
   }
 
   /**
-   * Returns null if the client must be told the true leaders, because no broker can serve it alone.
+   * Returns null if the client must be told the true leaders, because it is listed or no broker can serve it alone.
    *
    * @param listedIds  The brokers whose addresses the client is told.
    */
@@ -132,8 +135,7 @@ export class Gateways {
     const { broker, connection, header } = context;
     const { fitness, metadata } = broker;
     const brokerIds = [...metadata.image.brokers.keys()];
-    // A client that is told true leaders and a gateway in turns can lose more than one that never has a gateway.
-    if (this.hasOldBroker(context)) return null;
+    if (isListed(context)) return null;
     const clientHash = crc32c(Buffer.from(`${header.clientId} ${connection.remoteAddress}`));
     const [best] = listedIds
       .filter((id) => !metadata.isOffline(id))

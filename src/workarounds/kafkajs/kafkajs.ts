@@ -24,6 +24,7 @@ import type {
 } from '../../handlers/common/handler';
 import { withPromise } from '../../handlers/common/with-promise';
 import { transactionalBatches } from '../../handlers/produce/transactional-produce';
+import { principalText } from '../../security/principal';
 import { KafkaJsVersion, Signs } from '../kafkajs-signs';
 import { type Workaround, type Wrapper, wrapped } from '../workaround';
 import { CallsInDoubt, outcomeOf } from './calls-in-doubt';
@@ -31,7 +32,7 @@ import { ForwardedFetches } from './forwarded-fetch';
 import { forwardOffsets } from './forwarded-offsets';
 import { ForwardedProduces } from './forwarded-produce';
 import { type CoordinatorApi, coordinatorApis, forwardToCoordinator } from './forwarded-transactions';
-import { Gateways } from './gateways';
+import { DIRECT_CLIENT_IDS, Gateways, isListed } from './gateways';
 import { decodeForwarding, Routes, type TunnelTo } from './routes';
 import { hasLeaderEpochs, type Layout, layouts } from './split-request';
 
@@ -52,6 +53,8 @@ class Client {
 }
 
 const CONSUMER_REPLICA_ID = -1;
+/** Of Java 2.0, which gets a gateway too. Later releases know leader epochs. */
+const JAVA_FETCH_VERSION = 8;
 /** A stopping gateway waits for slow leaders, because its clients would repeat what those store. Docker kills after ten seconds. */
 const PRODUCE_GRACE_MS = 5_000;
 
@@ -134,7 +137,7 @@ export class KafkaJsWorkaround implements Workaround {
     if (apiVersion !== KafkaJsVersion.metadata || this.#routesOf(context, apiVersion) === null)
       return handled;
     // Only the admin client lists all topics like this for its own sake. A producer asks again by name before it writes.
-    if (request.topics === null && !request.allowAutoTopicCreation) return handled;
+    if ((request.topics === null && !request.allowAutoTopicCreation) || isListed(context)) return handled;
     const { gateways } = this.#cluster!;
     const response = Promise.all([withPromise(handled).response, gateways.refresh(context)]).then(
       ([reply]) => (reply === null || reply === 'close' ? reply : withGateway(reply, gateways, context)),
@@ -146,18 +149,26 @@ export class KafkaJsWorkaround implements Workaround {
     const { connection, header } = context;
     // The path of all current clients has no further call.
     if (connection.client?.software) return inner.handle(request, context);
-    if (header.apiVersion !== KafkaJsVersion.produce) return this.#store(inner, request, context);
-    const client = this.#clientOf(context);
     const isTunnel = maybeNoteTunnel(connection);
     const hasGateway = isTunnel || this.#cluster?.gateways.knows(context) === true;
-    if (!client.signs.isKafkaJs(request, header, hasGateway)) return this.#store(inner, request, context);
-    const ownReuse = client.hasThrown ? 'after-error' : 'possible';
-    const sequenceReuse = isTunnel ? decodeForwarding(header.correlationId).sequenceReuse : ownReuse;
-    if (sequenceReuse === undefined) return inner.handle(request, context);
+    if (!this.#clientOf(context).signs.isKafkaJs(request, header, hasGateway))
+      return this.#store(inner, request, context);
+    if (!isTunnel) return this.#produceOfKafkaJs(inner, request, context);
+    const { isRelayed, sequenceReuse } = decodeForwarding(header.correlationId);
+    const forwarded = sequenceReuse === undefined ? context : { ...context, sequenceReuse };
+    return this.#store(inner, request, forwarded, isRelayed ? this.#cluster?.routes : null);
+  };
+
+  /** Applies the four rules of the decision. */
+  readonly #produceOfKafkaJs: Wrapper<ProduceRequest, Produced> = (inner, request, context) => {
+    const client = this.#clientOf(context);
+    const sequenceReuse = client.hasThrown ? 'after-error' : 'possible';
     const store = () => this.#store(inner, request, { ...context, sequenceReuse });
-    if (isTunnel) return store();
-    // KafkaJS has confused two brokers and left out all records. It would take a response for success.
-    if (request.topicData.length === 0 && context.arrival.brokers.size > 1) return { response: 'close' };
+    if (context.arrival.brokers.size > 1) {
+      // KafkaJS has confused two brokers and left out all records. It would take a response for success.
+      if (request.topicData.length === 0) return { response: 'close' };
+      if (isListed(context)) noteListedProducer(context);
+    }
     // Only for such batches has the guard checked the transactional id.
     if (request.transactionalId === null || transactionalBatches(request) === null) return store();
     const calls = this.#cluster?.calls;
@@ -175,19 +186,12 @@ export class KafkaJsWorkaround implements Workaround {
     inner: Handler<ProduceRequest, Produced>,
     request: ProduceRequest,
     context: RequestContext,
+    routes = this.#routesOf(context, KafkaJsVersion.produce),
   ): Handled<Produced> {
-    const { connection, header, sequenceReuse } = context;
-    const isRelayed =
-      sequenceReuse !== undefined &&
-      maybeNoteTunnel(connection) &&
-      decodeForwarding(header.correlationId).isRelayed;
-    const routes = isRelayed
-      ? (this.#cluster?.routes ?? null)
-      : this.#routesOf(context, KafkaJsVersion.produce);
     if (routes === null) return inner.handle(request, context);
     const client = this.#clientOf(context);
     client.produces ??= new ForwardedProduces();
-    if (sequenceReuse !== undefined) this.graceMs = PRODUCE_GRACE_MS;
+    if (context.sequenceReuse !== undefined) this.graceMs = PRODUCE_GRACE_MS;
     return client.produces.handle(request, inner, context, routes);
   }
 
@@ -195,17 +199,24 @@ export class KafkaJsWorkaround implements Workaround {
     const { connection, header } = context;
     if (connection.client?.software) return inner.handle(request, context);
     if (maybeNoteTunnel(connection)) return this.#fetchForGateway(request, inner, context);
-    const routes = this.#routesOf(context, KafkaJsVersion.fetch);
-    const isConsumer = Math.max(request.replicaId, request.replicaState.replicaId) <= CONSUMER_REPLICA_ID;
-    if (routes === null || !isConsumer || request.sessionEpoch > 0 || hasLeaderEpochs(request, layouts.fetch))
-      return inner.handle(request, context);
     const { gateways } = this.#cluster!;
-    // Such a broker could not be hurried. This broker's own error makes the client ask for the true leaders.
-    if (gateways.hasOldBroker(context)) return inner.handle(request, context);
     const client = this.#clientOf(context);
+    const routes = gateways.knows(context) ? this.#routesOf(context, KafkaJsVersion.fetch) : null;
+    const isConsumer = Math.max(request.replicaId, request.replicaState.replicaId) <= CONSUMER_REPLICA_ID;
+    if (
+      routes === null ||
+      !isConsumer ||
+      request.sessionEpoch > 0 ||
+      hasLeaderEpochs(request, layouts.fetch)
+    ) {
+      // A session cannot be forwarded, and its client would keep it when this broker becomes its gateway.
+      const mayGetGateway = client.signs.mayHaveGateway && header.apiVersion <= JAVA_FETCH_VERSION;
+      const declines = mayGetGateway && request.sessionEpoch === 0;
+      return inner.handle(declines ? { ...request, sessionEpoch: -1 } : request, context);
+    }
     // A consumer with a rack also reads from brokers that were never its gateway.
     const mayChange = header.apiVersion === KafkaJsVersion.fetch && request.rackId === '';
-    const isFormerGateway = (): boolean => mayChange && gateways.isFormer(context);
+    const isFormerGateway = (ids: readonly number[]): boolean => mayChange && gateways.isFormer(context, ids);
     client.fetches ??= new ForwardedFetches();
     const handled = client.fetches.handle(request, inner, context, routes, isFormerGateway);
     if (this.#isStopping) handled.hurry();
@@ -247,6 +258,22 @@ function maybeNoteTunnel({ activity, client, listenerName }: ConnectionInfo): bo
   if (listenerName !== IN_PROCESS_LISTENER) return false;
   if (activity !== undefined && !client?.software) activity.isForwarded = true;
   return true;
+}
+
+function noteListedProducer({ broker, connection, header }: RequestContext): void {
+  broker.problems.note({
+    code: 'producer-without-gateway',
+    severity: 'warning',
+    audience: 'operators',
+    subject: { type: 'cluster', name: DIRECT_CLIENT_IDS },
+    clientId: header.clientId,
+    address: connection.remoteAddress,
+    user: principalText(connection.session.principal),
+    request: 'Produce',
+    error: null,
+    cause: `${DIRECT_CLIENT_IDS} gives this KafkaJS producer the true leaders, so it can lose records when one changes.`,
+    remedy: 'Give the producer a client id of its own, and list only the ids of consumers in that setting.',
+  });
 }
 
 function withGateway(response: Metadata, gateways: Gateways, context: RequestContext): Metadata {

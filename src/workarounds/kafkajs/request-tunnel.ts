@@ -34,7 +34,6 @@ interface Exchange {
   readonly forwarded: ForwardedRequest;
   readonly buffers: readonly Uint8Array[];
   readonly done: (response: object | Failure) => void;
-  readonly timer: Timer;
 }
 
 const SIZE_BYTES = 4;
@@ -55,7 +54,9 @@ export class RequestTunnel {
   /** The size or the frame that is being received; null while a frame waits for memory. */
   #receiving: Buffer | null = this.#size;
   #receivedBytes = 0;
-  #idleTimer: Timer | null = null;
+  #timer: Timer | null = null;
+  /** Of the last response. The other broker starts no request meanwhile. */
+  #throttleTimeMs = 0;
   #isClosed = false;
 
   constructor(clock: MonotonicClock, open: OpenTunnel, onClosed: () => void) {
@@ -78,24 +79,29 @@ export class RequestTunnel {
   }
 
   send(forwarded: ForwardedRequest, done: Exchange['done']): void {
-    const { body, header, request, waitMs = 0 } = forwarded;
+    const { body, header, request } = forwarded;
     const buffers = encodeRequest(request, header.apiVersion, header, body as InputOf<Message<Fields>>);
-    const timer = this.#clock.after(Math.max(0, waitMs) + RESPONSE_MS_MAX, () => this.close());
-    this.#idleTimer?.cancel();
-    this.#exchanges.push({ forwarded, buffers, done, timer });
+    if (this.#exchanges.push({ forwarded, buffers, done }) === 1) this.#restartTimer();
     this.#tunnel?.write(buffers, () => {});
   }
 
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#idleTimer?.cancel();
+    this.#timer?.cancel();
     this.#tunnel?.destroy();
     this.#onClosed();
-    for (const { done, timer } of this.#exchanges.splice(0)) {
-      timer.cancel();
-      done(this.#tunnel === null ? 'unsent' : 'lost');
-    }
+    for (const { done } of this.#exchanges.splice(0)) done(this.#tunnel === null ? 'unsent' : 'lost');
+  }
+
+  /** Only the oldest request is timed, because the others wait for it. */
+  #restartTimer(): void {
+    const oldest = this.#exchanges[0]?.forwarded;
+    const limitMs = oldest
+      ? this.#throttleTimeMs + Math.max(0, oldest.waitMs ?? 0) + RESPONSE_MS_MAX
+      : IDLE_MS;
+    this.#timer?.cancel();
+    this.#timer = this.#clock.after(limitMs, () => this.close());
   }
 
   /** The other broker sends no further chunk until this one is used up. */
@@ -127,12 +133,12 @@ export class RequestTunnel {
 
   #endFrame(frame: Buffer): void {
     this.#receiving = this.#size;
-    const { done, forwarded, timer } = this.#exchanges.shift()!;
-    const { response } = forwarded;
-    const { apiVersion } = forwarded.header;
-    timer.cancel();
-    if (this.#exchanges.length === 0) this.#idleTimer = this.#clock.after(IDLE_MS, () => this.close());
-    const { bodyOffset } = decodeResponseHeader(frame, responseHeaderVersion(response, apiVersion));
-    done(decode(response, apiVersion, frame, bodyOffset) as object);
+    const { done, forwarded } = this.#exchanges.shift()!;
+    const { header, response } = forwarded;
+    const { bodyOffset } = decodeResponseHeader(frame, responseHeaderVersion(response, header.apiVersion));
+    const body = decode(response, header.apiVersion, frame, bodyOffset) as { throttleTimeMs?: number };
+    this.#throttleTimeMs = body.throttleTimeMs ?? 0;
+    this.#restartTimer();
+    done(body);
   }
 }

@@ -3,6 +3,7 @@ import { TUNNELS_PER_PEER_MAX } from '../../cluster/tunnels';
 import { asIs, delayed } from '../../handlers/common/delayed';
 import type { BrokerServices, ConnectionInfo, RequestContext } from '../../handlers/common/handler';
 import { currentStateOf } from '../../handlers/common/topics';
+import { FetchMemory } from '../../partition/fetch-memory';
 import type { SequenceReuse } from '../../partition/types';
 import type { Caller } from '../../security/principal';
 import { type Failure, type ForwardedRequest, type OpenTunnel, RequestTunnel } from './request-tunnel';
@@ -37,6 +38,8 @@ export const decodeForwarding = (correlationId: number): Forwarding => ({
 });
 
 export class Routes {
+  /** For the records that leaders have returned. It is the quarter of `socket.unsent.response.bytes` that this broker's own leave. */
+  readonly memory: FetchMemory;
   readonly #services: BrokerServices;
   readonly #tunnelTo: TunnelTo;
   /** By the node id of the other end. */
@@ -46,6 +49,8 @@ export class Routes {
   constructor(services: BrokerServices, tunnelTo: TunnelTo) {
     this.#services = services;
     this.#tunnelTo = tunnelTo;
+    this.memory = new FetchMemory(services.host, services.fetchMemory.sizeBytesMax / 3);
+    this.memory.onStarved = () => services.fetchMemory.onStarved?.();
   }
 
   /** Whether this broker can be the gateway of more clients. */

@@ -82,6 +82,8 @@ export interface Part<Data> {
   /** Where it was last sent; -1 if it had no leader. */
   nodeId: number;
   result: Struct & { readonly errorCode: number };
+  /** Of the broker that has returned the result. */
+  throttleTimeMs: number;
 }
 
 /** Errors of a broker that does not lead the partition yet or any more, or whose replica is being created, rebuilt or removed. */
@@ -112,13 +114,15 @@ export async function allEnded(promises: readonly Promise<unknown>[]): Promise<v
 }
 
 export class SplitRequest<Data = Struct> {
-  readonly parts: Part<Data>[] = [];
+  /** The response leaves out those that are removed. */
+  parts: Part<Data>[] = [];
+  /** Otherwise a leader whose disk has stalled counts as none, because it would hold up the client's other partitions. */
+  waitsForDisks = false;
   readonly #layout: Layout;
   readonly #request: object;
   readonly #inner: Handler;
   readonly #context: RequestContext;
   readonly #routes: Routes;
-  #throttleTimeMs = 0;
   /** Of a whole request. Only Fetch has one. */
   #errorCode: number = ErrorCode.NONE;
 
@@ -134,14 +138,22 @@ export class SplitRequest<Data = Struct> {
       for (const data of listOf(topic, partitions)) {
         const index = data[indexName] as number;
         const result = this.#blank(index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
-        this.parts.push({ topic, topicId, index, data: data as Data, nodeId: -1, result });
+        this.parts.push({ topic, topicId, index, data: data as Data, nodeId: -1, result, throttleTimeMs: 0 });
       }
     }
   }
 
   /** See `Routes.leaderOf`. */
   leaderOf({ index, topicId }: Part<Data>): number | null {
-    return this.#routes.leaderOf(topicId, index);
+    const id = this.#routes.leaderOf(topicId, index);
+    const isStalled = id !== null && this.#context.broker.fitness.reasonOf(id) === 'disk-stalled';
+    return isStalled && !this.waitsForDisks ? -1 : id;
+  }
+
+  /** Whether the partition serves requests with these `acks`, or will after an election. Only then is it worth waiting for. */
+  recovers({ index, nodeId, result, topicId = '' }: Part<Data>, acks = 1): boolean {
+    const failedId = result.errorCode === ErrorCode.KAFKA_STORAGE_ERROR ? nodeId : -1;
+    return this.#context.broker.availability.recoversByItself(topicId, index, acks, failedId);
   }
 
   /** This broker's own handler knows the error for a partition that has no route. */
@@ -224,7 +236,8 @@ export class SplitRequest<Data = Struct> {
 
   response<Response>(): Response {
     const topics = listed(this.parts, this.#layout.ofResponse, ({ result }) => result);
-    return { throttleTimeMs: this.#throttleTimeMs, errorCode: this.#errorCode, ...topics } as Response;
+    const throttleTimeMs = this.parts.reduce((most, part) => Math.max(most, part.throttleTimeMs), 0);
+    return { throttleTimeMs, errorCode: this.#errorCode, ...topics } as Response;
   }
 
   #blank(index: number, errorCode: number): Part<Data>['result'] {
@@ -237,7 +250,6 @@ export class SplitRequest<Data = Struct> {
       for (const part of parts) this.setError(part, ErrorCode.NOT_LEADER_OR_FOLLOWER);
       return;
     }
-    this.#throttleTimeMs = Math.max(this.#throttleTimeMs, (reply.throttleTimeMs as number | undefined) ?? 0);
     this.#errorCode ||= (reply.errorCode as number | undefined) ?? ErrorCode.NONE;
     const [topics, partitions, indexName] = this.#layout.ofResponse;
     const byTopic = new Map<string, Map<unknown, Struct>>();
@@ -249,6 +261,7 @@ export class SplitRequest<Data = Struct> {
       const result = byTopic.get(keyOf(part.topic))?.get(part.index) as Part<Data>['result'] | undefined;
       // Only the response to a throttled Fetch leaves partitions out.
       part.result = result ?? this.#blank(part.index, ErrorCode.NONE);
+      part.throttleTimeMs = (reply.throttleTimeMs as number | undefined) ?? 0;
     }
   }
 }

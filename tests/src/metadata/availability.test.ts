@@ -1,21 +1,42 @@
-import { diagnose, type PartitionState } from '../../../src/metadata/availability';
+import { diagnose, type PartitionState, recoversByItself } from '../../../src/metadata/availability';
 
 type Case = Partial<PartitionState> & {
   readonly faults?: Record<number, ReturnType<PartitionState['faultOf']>>;
 };
 
-function describeCase({ faults = {}, replicas = [1, 2, 3], ...rest }: Case, brokerCount = 3): string | null {
-  const state = {
-    replicas,
-    leaderId: 1,
-    inSyncReplicas: replicas,
-    minInSyncCount: 1,
-    permitHolder: -1,
-    ...rest,
-  };
-  const diagnosis = diagnose({ ...state, faultOf: (nodeId) => faults[nodeId] ?? null }, brokerCount);
+const stateOf = ({ faults = {}, replicas = [1, 2, 3], ...rest }: Case): PartitionState => ({
+  replicas,
+  leaderId: 1,
+  inSyncReplicas: replicas,
+  minInSyncCount: 1,
+  permitHolder: -1,
+  ...rest,
+  faultOf: (nodeId) => faults[nodeId] ?? null,
+});
+
+function describeCase(one: Case, brokerCount = 3): string | null {
+  const diagnosis = diagnose(stateOf(one), brokerCount);
   return diagnosis && `${diagnosis.effect} ${diagnosis.reason}: ${diagnosis.message}`;
 }
+
+test.each<[boolean, string, Case]>([
+  [true, 'its leader has crashed', { leaderId: -1, minInSyncCount: 2, faults: { 1: 'down' } }],
+  [true, "its leader's disk is full", { minInSyncCount: 2, inSyncReplicas: [1], faults: { 1: 'disk-full' } }],
+  [true, 'one of two replicas is down', { replicas: [1, 2], leaderId: -1, faults: { 1: 'down' } }],
+  [true, 'the holder of the permit runs', { replicas: [1, 2], permitHolder: 1, faults: { 2: 'down' } }],
+  [true, 'it has fewer replicas than min.insync.replicas', { replicas: [1], minInSyncCount: 2 }],
+  [
+    false,
+    'the holder of the permit is down',
+    { replicas: [1, 2], leaderId: -1, permitHolder: 1, faults: { 1: 'down' } },
+  ],
+  [false, 'both replicas are down', { replicas: [1, 2], leaderId: -1, faults: { 1: 'down', 2: 'down' } }],
+  [false, 'half of four replicas are down', { replicas: [1, 2, 3, 4], faults: { 3: 'down', 4: 'down' } }],
+  [false, 'a required replica is down', { minInSyncCount: 3, faults: { 3: 'down' } }],
+  [false, 'a required replica is behind', { minInSyncCount: 3, inSyncReplicas: [1, 2] }],
+])('it is %s that a partition recovers by itself if %s', (recovers, _name, one) => {
+  expect(recoversByItself(stateOf(one))).toBe(recovers);
+});
 
 test.each<[string | null, Case]>([
   [null, {}],

@@ -13,6 +13,7 @@ const FOLDERS = [
   'src/client/status',
   'src/client/checks',
   'src/services/in-broker',
+  'src/workarounds',
 ];
 const CODE = /\bcode: '([a-z-]+)'/g;
 

@@ -37,6 +37,13 @@ async function start(options: ClusterWorldOptions = {}): Promise<MovingCluster> 
   return cluster;
 }
 
+/** Broker 4 looks healthy, but rejects the client's tunnels. */
+const WITH_CLOSED_BROKER: ClusterWorldOptions = {
+  nodeIds: [1, 2, 3, 4],
+  configOf: (nodeId): Record<string, string> =>
+    nodeId === 4 ? { 'max.connections.per.ip.overrides': '192.0.2.1:0' } : {},
+};
+
 test('a follower and a broker without a replica forward batches, in later versions than those of KafkaJS only beside a gateway', async () => {
   const cluster = await start();
   const results = [];
@@ -123,12 +130,15 @@ test('a stopping gateway responds to a batch that takes long to be stored', asyn
   const cluster = await MovingCluster.with([[5]]);
   const producer = await OldClient.connect(cluster, 4);
   await producer.write('a');
-  await cluster.stop(5);
+  const { disk } = cluster.node(5).machine;
+  disk.faults.isStalled = true;
   producer.send('b');
   await cluster.pass(10);
   const stopped = cluster.broker(4).stop();
   await cluster.pass(1_000);
-  await cluster.until(Promise.all([stopped, cluster.launch(5)]));
+  expect(producer.client.frames.length).toBe(1);
+  disk.faults.isStalled = false;
+  await cluster.until(stopped);
   expect(await producer.results()).toEqual([1]);
 });
 
@@ -153,18 +163,35 @@ test('a request without topics closes the connection', async () => {
   expect(client.frames).toEqual([]);
 });
 
-test('a batch is not repeated for a client that has gone, and will send it again', async () => {
-  const cluster = await MovingCluster.with([[4]], { nodeIds: [1, 2, 3, 4] });
-  const producer = await OldClient.connect(cluster, 2);
+test('no batch is repeated or started for a client that has gone, and will send it again', async () => {
+  const cluster = await start();
+  const producer = await OldClient.connect(cluster, 4);
   await producer.write('a');
-  await cluster.stop(4);
+  cluster.crash(1, 'process');
   producer.send('b');
-  await cluster.pass(100);
+  await cluster.pass(5);
+  producer.send('c');
+  await cluster.pass(5);
   producer.client.reset();
-  await cluster.until(cluster.launch(4));
-  await cluster.pass(1_000);
+  await cluster.pass(2_000);
   expect(await cluster.read()).toBe('a');
 });
+
+test.each([1, 2, 3])(
+  'batches that have failed together are repeated in their order, seed %i',
+  async (seed) => {
+    const cluster = await start({ seed });
+    const producer = await OldClient.connect(cluster, 4);
+    await producer.write('first');
+    const texts = Array.from({ length: 20 }, (_, at) => `r${at}`);
+    cluster.crash(1);
+    for (const text of texts) {
+      producer.send(text);
+      await cluster.pass(cluster.world.random.exponential(3));
+    }
+    expect(await producer.results()).toEqual(texts.map((_, at) => at + 1));
+  },
+);
 
 test('a client that has named its software gets the error', async () => {
   const producer = await OldClient.connect(await start(), 2);
@@ -257,18 +284,31 @@ test('a batch that a deposed leader has already stamped is forwarded as the clie
   expect(await producer.results()).toEqual([1]);
 });
 
-test('without a leader, a request holds its memory, and gets the error when the search ends', async () => {
-  const cluster = await MovingCluster.with([[4]], { nodeIds: [1, 2, 3, 4] });
+test('during a search, a request holds its memory, and those behind it get no search of their own', async () => {
+  const cluster = await MovingCluster.with([[4], [4], [4]], WITH_CLOSED_BROKER);
   const producer = await OldClient.connect(cluster, 2);
-  await producer.write('a');
-  cluster.crash(4);
   const heldBytes = (): number => cluster.broker(2).services.counters.heldBytes()['queued.request.bytes']!;
   producer.send('b'.repeat(100_000));
-  await cluster.pass(SEARCH_MS_MAX - 100);
+  await cluster.pass(50);
+  for (const index of [0, 0, 1, 1, 2, 2]) producer.send('c', { indexes: [index] });
+  await cluster.pass(SEARCH_MS_MAX - 150);
   expect(heldBytes()).toBeGreaterThan(100_000);
-  await cluster.pass(200);
-  expect([heldBytes(), producer.client.frames.length]).toEqual([0, 2]);
-  expect(await producer.results()).toEqual([NOT_LEADER]);
+  // Each of the others makes one attempt, which the full broker takes a while to reject.
+  await cluster.pass(SEARCH_MS_MAX);
+  expect([heldBytes(), producer.client.frames.length]).toEqual([0, 7]);
+  expect(await producer.results()).toEqual(Array(7).fill(NOT_LEADER));
+});
+
+test('batches with acks 0 share one search, after which the records for other partitions are stored', async () => {
+  const cluster = await MovingCluster.with([[2], [4]], WITH_CLOSED_BROKER);
+  const producer = await OldClient.connect(cluster, 2);
+  for (const text of 'abc') {
+    producer.send('lost', { acks: 0, indexes: [1] });
+    await cluster.pass(50);
+    producer.send(text, { acks: 0 });
+  }
+  await cluster.pass(SEARCH_MS_MAX + 500);
+  expect(await cluster.read()).toBe('a b c');
 });
 
 test("the leader authorizes the client's own identity", async () => {
@@ -298,6 +338,26 @@ test('each leader charges its own batches to the quota, and its throttle time re
   };
   expect(await throttleTimeOf(INDEXES)).toBe(0);
   expect(await throttleTimeOf([1])).toBeGreaterThan(1_000);
+});
+
+test('a quota slows down batches with acks 0, drops none, and takes little memory at the gateway', async () => {
+  const cluster = await start();
+  await setQuota(cluster, { producer_byte_rate: 2_000 });
+  const producer = await OldClient.connect(cluster, 4);
+  const heldBytes = (): number => cluster.broker(4).services.counters.heldBytes()['queued.request.bytes']!;
+  const texts = Array.from({ length: 3 }, (_, at) => String(at).repeat(160_000));
+  producer.send(texts[0]!, { acks: 0 });
+  producer.send(texts[1]!, { acks: 0 });
+  await cluster.pass(1_000);
+  const before = heldBytes();
+  producer.send(texts[2]!, { acks: 0 });
+  await cluster.pass(1_000);
+  expect(heldBytes()).toBe(before);
+  // The second batch waits at the leader for longer than a request may take.
+  await cluster.pass(65_000);
+  cluster.replicaOn(1)!.transferLeadership(2);
+  await cluster.eventually(() => cluster.replicaOn(2)!.highWatermark === 3, 100_000);
+  expect(await cluster.read()).toBe(texts.join(' '));
 });
 
 test('a transaction works through any broker, and only in the partitions that it has added', async () => {

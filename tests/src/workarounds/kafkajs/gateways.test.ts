@@ -1,7 +1,7 @@
 import { ApiVersionsRequest, ApiVersionsResponse } from '../../../../protocol';
 import { MemoryClient } from '../../../support/memory-client';
 import type { MovingCluster } from '../../../support/moving-cluster';
-import { connectToGateway, hideGateway, OldClient, threeLeaders } from './old-client';
+import { connectToGateway, OldClient, threeLeaders } from './old-client';
 
 const TRUE_LEADERS = [1, 2, 3];
 
@@ -80,11 +80,30 @@ test('a broker that is nearly full is no gateway', async () => {
   expect(await gatewayIdsAt(cluster, otherId)).not.toContain(fullId);
 });
 
-test('no gateway is named while a broker of an earlier release is connected', async () => {
+test('a listed client id gets the true leaders, and is reported if it produces', async () => {
   const cluster = await threeLeaders();
-  hideGateway(cluster, 1, 3);
-  expect(await (await OldClient.connect(cluster, 1)).leaderIds()).toEqual(TRUE_LEADERS);
-  await cluster.stop(3);
-  await cluster.pass(500);
-  expect(distinct(await gatewayIdsAt(cluster, 1))).toEqual([1, 2]);
+  const connection = await OldClient.connect(cluster, 1);
+  const leaderCountsWith = async (ids: string): Promise<number[]> => {
+    await cluster.set('brokers', { 'kafkajs.direct.client.ids': ids });
+    await cluster.pass(100);
+    const counts = [];
+    for (const clientId of ['worker', 'shop']) {
+      connection.client.clientId = clientId;
+      counts.push(distinct(await connection.leaderIds()).length);
+    }
+    return counts;
+  };
+  const reportedIds = async (): Promise<unknown[]> => {
+    await connection.write('a');
+    const broker = cluster.broker(1).services;
+    return broker.problems
+      .current({ sees: () => true, seesTopic: () => true })
+      .map(({ clientId, code }) => `${clientId} ${code}`);
+  };
+  expect([await leaderCountsWith('other, worker'), await reportedIds()]).toEqual([[3, 1], []]);
+  expect([await leaderCountsWith('*'), await reportedIds()]).toEqual([
+    [3, 3],
+    ['shop producer-without-gateway'],
+  ]);
+  expect(await leaderCountsWith('')).toEqual([1, 1]);
 });

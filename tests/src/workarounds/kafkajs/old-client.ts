@@ -46,18 +46,14 @@ export async function threeLeaders(options: ClusterWorldOptions = {}): Promise<M
   return cluster;
 }
 
-export async function setQuota(cluster: MovingCluster, values: Record<string, number>): Promise<void> {
+export async function setQuota(
+  cluster: MovingCluster,
+  values: Record<string, number>,
+  clientId = 'memory',
+): Promise<void> {
   const request = cluster.request.bind(cluster, 1) as Parameters<typeof setQuotas>[0]['request'];
-  await setQuotas({ request }, [{ entity: { 'client-id': 'memory' }, values }]);
+  await setQuotas({ request }, [{ entity: { 'client-id': clientId }, values }]);
   await cluster.pass(100);
-}
-
-/** Makes one broker take another for one of release 0.8.0, which knows no message of gateways. */
-export function hideGateway(cluster: MovingCluster, fromId: number, nodeId: number): void {
-  const peers = cluster.broker(fromId).peers!;
-  const request = peers.request.bind(peers);
-  peers.request = (toId, topic, ...rest) =>
-    request(toId, toId === nodeId && topic.startsWith('gateway.') ? 'unknown' : topic, ...rest);
 }
 
 export function batchOf(text: string, { leaderEpoch = 0, ...batch }: Writing = {}): Buffer {
@@ -66,15 +62,18 @@ export function batchOf(text: string, { leaderEpoch = 0, ...batch }: Writing = {
   return records;
 }
 
-/** For each partition of a response, its error or its values. */
-export const fetched = ({ responses }: FetchResponse): string[] =>
-  responses[0]!.partitions.map(({ errorCode, records }) =>
-    errorCode === 0
-      ? [...batchPositions(records!)]
-          .flatMap((at) => [...recordsOf(records!, at)].map(({ value }) => String(value)))
-          .join(' ')
-      : errorName(errorCode),
-  );
+/** By the index of a partition, its error or its values. One that the response leaves out has no values. */
+export function fetched({ responses }: FetchResponse, count = 0): string[] {
+  const results = Array<string>(count).fill('');
+  for (const { errorCode, partitionIndex, records } of responses[0]?.partitions ?? [])
+    results[partitionIndex] =
+      errorCode === 0
+        ? [...batchPositions(records!)]
+            .flatMap((at) => [...recordsOf(records!, at)].map(({ value }) => String(value)))
+            .join(' ')
+        : errorName(errorCode);
+  return Array.from(results, (result) => result ?? '');
+}
 
 export class OldClient {
   readonly #awaited: (() => Promise<ProduceResponse>)[] = [];
@@ -158,4 +157,14 @@ export async function connectToGateway(cluster: MovingCluster, version = 7): Pro
   const client = await OldClient.connect(cluster, gatewayId!, { version });
   await client.leaderIds();
   return [client, gatewayId!];
+}
+
+/** A new connection to this broker, with a client id whose gateway it is. */
+export async function connectVia(cluster: MovingCluster, gatewayId: number): Promise<OldClient> {
+  const client = await OldClient.connect(cluster, gatewayId);
+  for (let number = 0; number < 100; number++) {
+    client.client.clientId = `app-${number}`;
+    if ((await client.leaderIds()).includes(gatewayId)) return client;
+  }
+  throw new Error(`No client id has broker ${gatewayId} as its gateway`);
 }
