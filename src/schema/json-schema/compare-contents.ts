@@ -89,13 +89,9 @@ export function compareObjects(pair: Pair, writerNode: SchemaNode, readerNode: S
   pair.comparison.budget.spend(4 * (writer.properties.size + reader.properties.size + reader.required.size));
   for (const name of reader.required) {
     const schema = reader.properties.get(name);
-    if (
-      schema !== undefined &&
-      writer.properties.has(name) &&
-      !writer.required.has(name) &&
-      !hasDefault(schema)
-    )
-      pair.report('REQUIRED_ATTRIBUTE_ADDED', `required/${name}`);
+    // A property that only the reader declares is judged below, as an added one.
+    const isUnfilled = schema === undefined || (writer.properties.has(name) && !hasDefault(schema));
+    if (isUnfilled && !writer.required.has(name)) pair.report('REQUIRED_ATTRIBUTE_ADDED', `required/${name}`);
   }
   for (const [name, schema] of writer.properties) {
     const read = reader.properties.get(name);
@@ -103,14 +99,10 @@ export function compareObjects(pair: Pair, writerNode: SchemaNode, readerNode: S
     else compareRemoved(pair, 'PROPERTY', schema, propertyModel(pair, reader, name), `properties/${name}`);
   }
   for (const [name, schema] of reader.properties) {
-    if (!writer.properties.has(name))
-      compareAddedProperty(
-        pair,
-        propertyModel(pair, writer, name),
-        schema,
-        reader.required.has(name),
-        `properties/${name}`,
-      );
+    if (writer.properties.has(name)) continue;
+    const [model, isRequired] = [propertyModel(pair, writer, name), reader.required.has(name)];
+    const addsNothing = model === 'open' && pair.isAny(schema) && (!isRequired || writer.required.has(name));
+    if (!addsNothing) compareAddedProperty(pair, model, schema, isRequired, `properties/${name}`);
   }
   compareDependencies(pair, writer, reader);
   compareAdditional(pair, 'PROPERTIES', writer.additional, reader.additional);
@@ -127,7 +119,6 @@ function compareAddedProperty(
   path: string,
 ): void {
   if (writer === 'open') {
-    if (pair.isAny(reader)) return;
     const property = hasDefault(reader) ? 'REQUIRED_PROPERTY_WITH_DEFAULT' : 'REQUIRED_PROPERTY';
     pair.report(`${isRequired ? property : 'OPTIONAL_PROPERTY'}_ADDED_TO_OPEN_CONTENT_MODEL`, path);
     return;

@@ -61,7 +61,17 @@ export function isSubset(pair: Pair, part: ReadonlySet<string>, whole: ReadonlyS
   return true;
 }
 
-export function compareEnums(pair: Pair, writer: ReadonlySet<string>, reader: ReadonlySet<string>): void {
-  if (!isSubset(pair, writer, reader))
-    pair.report(isSubset(pair, reader, writer) ? 'ENUM_ARRAY_NARROWED' : 'ENUM_ARRAY_CHANGED', 'enum');
+/** The values of an `enum`, or the single one of a `const`. */
+export function valuesOf({ kind, node }: Shape): ReadonlySet<string> | undefined {
+  if (kind === 'const') return new Set([node.constKey!]);
+  return kind === 'enum' ? node.enumKeys : undefined;
+}
+
+export function compareValues(pair: Pair, writer: Shape, reader: Shape): void {
+  const [written, read] = [valuesOf(writer)!, valuesOf(reader)!];
+  if (isSubset(pair, written, read)) return;
+  pair.report(
+    isSubset(pair, read, written) ? 'ENUM_ARRAY_NARROWED' : 'ENUM_ARRAY_CHANGED',
+    writer.kind === 'const' && reader.kind === 'const' ? 'const' : 'enum',
+  );
 }

@@ -4,7 +4,7 @@ import type { CompatibilityOptions, Incompatibility } from '../format';
 import { isJsonObject } from '../json';
 import { connectMeaningOf, MISREADING_RULES, misreadingOf, type NumberMeaning } from '../number-meanings';
 import { compareArrays, compareObjects } from './compare-contents';
-import { compareEnums, compareNumberShapes, compareStrings } from './compare-scalars';
+import { compareNumberShapes, compareStrings, compareValues, valuesOf } from './compare-scalars';
 import {
   compareArraysStrictly,
   compareConditions,
@@ -107,6 +107,8 @@ class SchemaComparison implements Comparison {
       this.#compareCombinatorsStrictly(pair, writer, reader);
     } else if (isCombinator(writer.kind) && isCombinator(reader.kind)) {
       this.#compareCombinators(pair, writer, reader);
+    } else if (valuesOf(writer) !== undefined && valuesOf(reader) !== undefined) {
+      compareValues(pair, writer, reader);
     } else if (writer.kind === reader.kind) {
       this.#compareRules(pair, writer, reader);
     } else if (writer.kind !== 'none' && reader.kind !== 'any' && !this.#fitsPart(writer, reader)) {
@@ -138,9 +140,6 @@ class SchemaComparison implements Comparison {
       (this.isStrict ? compareObjectsStrictly : compareObjects)(pair, written, read);
     else if (writer.kind === 'array')
       (this.isStrict ? compareArraysStrictly : compareArrays)(pair, written, read);
-    else if (writer.kind === 'enum') compareEnums(pair, written.enumKeys!, read.enumKeys!);
-    else if (writer.kind === 'const' && written.constKey !== read.constKey)
-      pair.report('ENUM_ARRAY_CHANGED', 'const');
     else if (writer.kind === 'not' && !pair.accepts(read.not!, written.not!))
       pair.report('NOT_TYPE_EXTENDED', 'not');
     else if (writer.kind === 'condition' && this.isStrict) compareConditions(pair, written, read);

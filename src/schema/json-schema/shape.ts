@@ -28,11 +28,7 @@ export const isCombinator = (kind: Kind): kind is Combinator =>
 
 const RULE_KINDS = ['array', 'object', 'number', 'string'] as const;
 
-/** From 2019-09 on, Confluent takes a default of null for none. */
-export function hasDefault({ json, resource }: SchemaNode): boolean {
-  const value = isJsonObject(json) ? json.get('default') : undefined;
-  return value !== undefined && (value !== null || resource.draft < 2019);
-}
+export const hasDefault = ({ json }: SchemaNode): boolean => isJsonObject(json) && json.has('default');
 
 export class Shapes {
   readonly #ofNode = new Map<SchemaNode, Shape>();

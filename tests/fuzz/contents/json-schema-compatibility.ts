@@ -1,11 +1,13 @@
 /**
  * Checks verdicts against sampled values: if a reader is called compatible, it accepts what the writer accepts. That
- * holds for every strict verdict, and for Confluent's verdicts on schemas without its known traps.
+ * holds for every strict verdict, and for Confluent's verdicts on schemas without its known traps. Ajv judges the
+ * values of the latter too.
  */
 import assert from 'node:assert/strict';
 import { BACKGROUND_STEPS, Budget } from '../../../src/schema/budget';
 import type { ParsedSchema } from '../../../src/schema/format';
 import { jsonSchemaFormat } from '../../../src/schema/json-schema';
+import { clientLibrary } from '../../support/client-libraries';
 import { changeSchema, type Dialect, generateSchema, generateValue } from './json-schemas';
 import type { FuzzTarget, Outcome } from './target';
 
@@ -38,6 +40,9 @@ export function createTarget(): FuzzTarget<Input> {
   };
 }
 
+const ajvValidator = (text: string): ((value: unknown) => boolean) =>
+  new (clientLibrary('ajv'))({ strict: false, meta: false, validateSchema: false }).compile(JSON.parse(text));
+
 function checkVerdict(input: Input): Outcome {
   const budget = new Budget(BACKGROUND_STEPS);
   const parse = (text: string) => jsonSchemaFormat.parse({ text, references: [] }, { isNew: true, budget });
@@ -49,7 +54,13 @@ function checkVerdict(input: Input): Outcome {
     `not compatible with itself: ${input.writer}`,
   );
   if (reader.checkCanRead(writer, options).length > 0) return 'rejected';
+  const [isWritten, isRead] = input.isStrict ? [] : [input.writer, input.reader].map(ajvValidator);
   for (const value of input.values) {
+    if (isWritten?.(JSON.parse(value)))
+      assert.ok(
+        isRead!(JSON.parse(value)),
+        `Ajv rejects ${value}\nwriter: ${input.writer}\nreader: ${input.reader}`,
+      );
     const bytes = Buffer.from(value);
     const problemOf = (schema: ParsedSchema) =>
       schema.codec([], budget).validate(bytes, 0, bytes.length, budget);

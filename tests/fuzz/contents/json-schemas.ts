@@ -100,7 +100,7 @@ class Generator {
       add(true, {
         properties: () => ({ ...schema.properties, ...members([random.pick(NAMES)]) }),
         additionalProperties: closing,
-        required: () => some(random, hasTraps ? NAMES : Object.keys(schema.properties)),
+        required: () => some(random, NAMES),
         [random.pick(['minProperties', 'maxProperties'])]: count,
         [draft === 7 ? 'dependencies' : 'dependentRequired']: () => dependent(some(random, NAMES)),
       });
@@ -168,11 +168,6 @@ export function changeSchema(random: SeededRandom, dialect: Dialect, original: S
       generator.constrain(schema, random.pick([schema.type ?? TYPES].flat()), 1);
     }
   }
-  // Confluent does not compare `required` for a property that only one side declares.
-  if (!dialect.hasTraps)
-    for (const schema of subschemas(copy))
-      if (schema.required)
-        schema.required = schema.required.filter((name: string) => name in (schema.properties ?? {}));
   return copy;
 }
 

@@ -302,6 +302,20 @@ describe('compatibility', () => {
     [{ enum: [1] }, { enum: [2, 1] }, '', 'ENUM_ARRAY_NARROWED #/enum'],
     [{ ...STRING, enum: ['a'] }, { ...STRING, enum: ['a', 'b'] }, '', 'COMBINED_TYPE_SUBSCHEMAS_CHANGED #/'],
     [object({ a: STRING }), object({}), '', 'OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL #/properties/a'],
+    [{ const: 1 }, { enum: [2, 1] }, '', 'ENUM_ARRAY_NARROWED #/enum'],
+    [{ const: null }, { enum: [null] }, '', ''],
+    [{ const: 1 }, { enum: [2, 3] }, 'ENUM_ARRAY_CHANGED #/enum', 'ENUM_ARRAY_CHANGED #/enum'],
+    [{ const: 1 }, { const: 2 }, 'ENUM_ARRAY_CHANGED #/const', 'ENUM_ARRAY_CHANGED #/const'],
+    [{ ...STRING, const: 'a' }, { ...STRING, enum: ['a', 'b'] }, '', 'COMBINED_TYPE_SUBSCHEMAS_CHANGED #/'],
+    [object({}, { required: ['a'] }), object({}), '', 'REQUIRED_ATTRIBUTE_ADDED #/required/a'],
+    [object({}, { required: ['a'] }), object({ a: {} }), '', 'REQUIRED_ATTRIBUTE_ADDED #/required/a'],
+    [object({}, { required: ['a'] }), object({ a: {} }, { required: ['a'] }), '', ''],
+    [
+      object({ a: {} }, { required: ['a'] }),
+      object({}),
+      '',
+      'REQUIRED_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL #/properties/a',
+    ],
     [closed({}), closed({ a: STRING }), '', 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL #/properties/a'],
     [closed({}), object({}), '', 'ADDITIONAL_PROPERTIES_REMOVED #/additionalProperties'],
     [
@@ -332,12 +346,9 @@ describe('compatibility', () => {
     expect([findings(one, other), findings(other, one)]).toEqual([forward, backward]);
   });
 
-  test.each([
-    [{}, ''],
-    [DRAFT_2020, 'REQUIRED_ATTRIBUTE_ADDED #/required/a'],
-  ])('with %j, requiring a property whose default is null gives %j', (draft, expected) => {
+  test.each([{}, DRAFT_2020])('with %j, a property whose default is null may become required', (draft) => {
     const version = (required: string[]) => object({ a: { default: null } }, { ...draft, required });
-    expect(findings(version([]), version(['a']))).toBe(expected);
+    expect(findings(version([]), version(['a']))).toBe('');
   });
 
   test('LENIENT lets optional properties come and go, but not required ones', () => {
@@ -350,7 +361,6 @@ describe('compatibility', () => {
 
   test.each<[unknown, unknown, string]>([
     [STRING, { ...STRING, format: 'email' }, 'FORMAT_ADDED #/format'],
-    [object({}), object({}, { required: ['a'] }), 'REQUIRED_ATTRIBUTE_ADDED #/required/a'],
     [closed({}), closed({ a: { default: 1 } }, { required: ['a'] }), 'REQUIRED_ATTRIBUTE_ADDED #/required/a'],
     [{ properties: {} }, object({}), 'TYPE_NARROWED #/'],
     [
