@@ -72,6 +72,8 @@ public class AvroOracle {
     }
     Schema other = parse(test, test.get("other").asText(), isNew, new ArrayList<>());
     if (other != null) result.putArray("findings").add(findings(schema, other)).add(findings(other, schema));
+    if (other != null && !test.get("payloads").isEmpty())
+      result.put("readByOther", readError(schema, other, test.get("payloads").get(0)));
     ArrayNode payloads = result.putArray("payloads");
     for (JsonNode payload : test.get("payloads")) payloads.add(payload(schema, payload));
     return result;
@@ -86,6 +88,18 @@ public class AvroOracle {
       return list;
     } catch (AvroRuntimeException error) {
       return null;
+    }
+  }
+
+  /** Empty if the reader's schema reads the payload; null if Avro has no grammar for the pair. */
+  static String readError(Schema writer, Schema reader, JsonNode payload) {
+    try {
+      readWhole(new GenericDatumReader<>(writer, reader, new GenericData().setFastReaderEnabled(false)), payload);
+      return "";
+    } catch (StackOverflowError error) {
+      return null;
+    } catch (IOException | RuntimeException error) {
+      return hasGapInGrammar(error) ? null : error.toString();
     }
   }
 

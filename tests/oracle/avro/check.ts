@@ -1,6 +1,7 @@
 /**
  * Compares src/schema/avro with Apache Avro's Java classes from Maven Central, on generated schemas, pairs and
- * payloads: what is accepted, the printed text, compatibility, and JSON in both directions. Needs JDK 25 and
+ * payloads: what is accepted, the printed text, compatibility, reading with a compatible schema, and JSON in both
+ * directions. Needs JDK 25 and
  * Maven 3.10. `--count` cases are generated, from `--seed` on; `--seed N --count 1` repeats one.
  */
 
@@ -49,6 +50,7 @@ interface Result {
   readonly resolved?: string;
   readonly normalized?: string;
   readonly findings?: readonly (readonly string[] | null)[];
+  readonly readByOther?: string | null;
   readonly payloads?: readonly { readonly json?: string; readonly hex?: string; readonly error?: string }[];
 }
 
@@ -158,6 +160,13 @@ function comparePayloads(test: Case, schema: ParsedSchema, java: Result, compare
   }
 }
 
+/**
+ * How Java's reader fails after a change that its check, and thus Confluent, allows: an alias that is also the name of
+ * something else, another namespace for a branch of a union, or a default that is no value of its type.
+ */
+const KNOWINGLY_ALLOWED =
+  /Duplicate (?:field|in union)|Found \S*(?:T\d+|Old|old|renamed|record), expecting|enum symbol set|No default value/;
+
 function compareCase(test: Case, java: Result, compare: Compare): void {
   const schema = parse(test, test.schema);
   compare(java.plain === undefined ? 'rejected' : 'accepted', schema !== null, java.plain !== undefined);
@@ -174,6 +183,14 @@ function compareCase(test: Case, java: Result, compare: Compare): void {
   if (other !== null && java.findings !== undefined) {
     compareFindings(schema, other, java.findings[0]!, compare);
     compareFindings(other, schema, java.findings[1]!, compare);
+    const findings = other.checkCanRead(schema, { budget: budget(), isStrict: false, isLenient: false });
+    if (
+      test.isNew &&
+      findings.length === 0 &&
+      typeof java.readByOther === 'string' &&
+      !KNOWINGLY_ALLOWED.test(java.readByOther)
+    )
+      compare('read by a compatible schema', '', java.readByOther);
   }
   comparePayloads(test, schema, java, compare);
 }
