@@ -28,11 +28,13 @@ export interface SchemaFormat {
 /**
  * `resolved` inlines Avro references, and `resolved_normalized` also normalizes the result. For Protobuf, `serialized`
  * is a base64 descriptor, and `ignore_extensions` omits extensions and custom options. `shifted_indexes` lists the
- * messages whose index counts a map entry, which normalizing removes. The other formats print `plain` for these.
+ * messages whose index counts a map entry, which normalizing removes. `lossy` is `normalized` as other registries and
+ * earlier releases have stored it, with rounded numbers and wrongly merged options. The other formats print `plain` for these.
  */
 export type PrintStyle =
   | 'plain'
   | 'normalized'
+  | 'lossy'
   | 'resolved'
   | 'resolved_normalized'
   | 'serialized'

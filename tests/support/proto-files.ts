@@ -126,6 +126,7 @@ const RULES = [
   '{}',
   '{ min: -5 tags: "a" tags: ["b", "c"] }',
   '{ inner { level: HIGH }, real: -Infinity; }',
+  '{ inner { [extra]: "x" real: 1e-9 } }',
   '{ inner: < flag: t > level: 1 }',
   '{ sizes { key: "k" value: 0x10 } [opt.extra]: "\\xff" }',
   '{ any { [type.googleapis.com/opt.Rule] { min: 1 } } tags: [] }',
@@ -259,7 +260,21 @@ class ProtoWriter {
     if (random.chance(0.05))
       options.push(`(opt.rule_${target}) = ${this.#or(random.pick(RULES), ODD_RULES)}`);
     else if (random.chance(0.06)) {
-      const parts = ['min = -3', 'tags = "t"', 'tags = "u"', 'inner.level = LOW', '(opt.extra) = "x"'];
+      const parts = [
+        'min = -3',
+        'tags = "t"',
+        'tags = "u"',
+        'tags = "t"',
+        '(opt.extra) = "x"',
+        'real = 0.00125',
+        'inner.level = LOW',
+        'inner.min = 2',
+        'inner.tags = "t"',
+        'inner.inner.flag = true',
+        'inner.inner.min = 0',
+        'sizes = { key: "a" value: 1 }',
+        'sizes = { key: "b" }',
+      ];
       options.push(...parts.filter(() => random.chance(0.5)).map((part) => `(.opt.rule_${target}).${part}`));
     }
     if (random.chance(0.03))

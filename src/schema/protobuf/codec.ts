@@ -23,6 +23,7 @@ import {
   type Option,
   optionWord,
   type ProtoFile,
+  rootOf,
   scopesOf,
   VARINT,
 } from './model';
@@ -93,13 +94,6 @@ function convert<T>(conversion: () => T): T {
     if (error instanceof LimitError || error instanceof PayloadError) throw error;
     throw new PayloadError((error as Error).message);
   }
-}
-
-/** A file that only re-exports another one stands for that file. */
-function rootOf(file: ProtoFile): ProtoFile {
-  const [only, ...others] = file.imports;
-  const isEmpty = file.messages.length + file.enums.length + others.length === 0;
-  return isEmpty && only?.modifier === 'public' ? (file.dependencies.get(only.path) ?? file) : file;
 }
 
 const afterPrefix = (codec: PayloadCodec, length: number): PayloadCodec => ({

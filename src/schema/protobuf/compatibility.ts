@@ -6,15 +6,14 @@ import {
   isMapEntry,
   type Message,
   mapEntryOf,
-  type Oneof,
   type ProtoFile,
+  rootOf,
   SCALARS,
   type Scope,
   scopesOf,
 } from './model';
 import {
   checkNarrowing,
-  isNumber,
   type Report,
   strictEnumChanges,
   strictFieldChanges,
@@ -46,22 +45,15 @@ const familyOf = (field: Field): string =>
 const describe = (field: Field): string =>
   kindOf(field) === 'map' ? 'a map' : (field.type?.fullName ?? field.typeName);
 
-/** The fields of each oneof by its name, and those outside all oneofs under null. Confluent ignores groups. */
-function membersOf(message: Message): Map<Oneof['name'] | null, Map<number, Field>> {
-  const members = new Map(
-    [null, ...message.oneofs.map(({ name }) => name)].map((name) => [name, new Map<number, Field>()]),
-  );
-  for (const field of message.fields)
-    if (field.form !== 'group') members.get(field.oneof?.name ?? null)!.set(field.number, field);
-  return members;
-}
+const pathOf = (message: string, { number, oneof }: Field): string =>
+  oneof === null ? `${message}/${number}` : `${message}/${oneof.name}/${number}`;
 
 /** @throws LimitError */
 export const checkCanRead = (
   reader: ProtoFile,
   writer: ProtoFile,
   options: CompatibilityOptions,
-): Incompatibility[] => new Checker(reader, writer, options).check();
+): Incompatibility[] => new Checker(rootOf(reader), rootOf(writer), options).check();
 
 class Checker {
   readonly #comparisons: Comparison[] = [];
@@ -142,69 +134,53 @@ class Checker {
     this.options.budget.spend(
       100 + 50 * (reader.fields.length + writer.fields.length + reader.oneofs.length + writer.oneofs.length),
     );
-    const [read, written] = [membersOf(reader), membersOf(writer)];
-    const [readPlain, writtenPlain] = [read.get(null)!, written.get(null)!];
-    const allWritten = byNumber(writer.fields);
-    const compared = new Set<Field>();
-    const compare = (field: Field, old: Field, fieldPath: string): void => {
-      compared.add(field);
-      this.#fields(field, old, fieldPath);
-    };
-    for (const [name, fields] of read) {
-      if (name === null) continue;
-      const numbers = [...fields.keys()];
-      const moved = numbers.filter((number) => writtenPlain.delete(number));
-      if (moved.length > 1)
-        this.#report(
-          'MULTIPLE_FIELDS_MOVED_TO_ONEOF',
-          `${path}/${name}`,
-          `the writer can set the fields ${moved.join(', ')} together, but the reader has them in one oneof`,
-        );
-      else if (moved.length === 1 && numbers.some((number) => allWritten.get(number)?.oneof))
-        this.#report(
-          'FIELD_MOVED_TO_EXISTING_ONEOF',
-          `${path}/${name}`,
-          `the writer can set field ${moved[0]} together with other fields of the reader's oneof`,
-        );
-      for (const [number, old] of written.get(name) ?? []) {
-        const field = fields.get(number);
-        if (field !== undefined) compare(field, old, `${path}/${name}/${number}`);
-        else
-          this.#report(
-            'ONEOF_FIELD_REMOVED',
-            `${path}/${name}/${number}`,
-            `the reader's oneof lacks the field ${old.name}`,
-          );
-      }
-    }
-    for (const [number, old] of writtenPlain) {
-      const field = readPlain.get(number);
-      if (field !== undefined) compare(field, old, `${path}/${number}`);
+    const [read, written] = [byNumber(reader.fields), byNumber(writer.fields)];
+    this.#oneofs(read, written, path);
+    for (const [number, old] of written) {
+      const field = read.get(number);
+      if (field !== undefined) this.#fields(field, old, pathOf(path, field));
       else if (old.label === 'required')
         this.#report(
           'REQUIRED_FIELD_REMOVED',
-          `${path}/${number}`,
+          pathOf(path, old),
           `the reader lacks the required field ${old.name}`,
         );
     }
-    for (const [number, field] of readPlain) {
-      if (field.label === 'required' && !writtenPlain.has(number))
+    for (const [number, field] of read) {
+      if (field.label === 'required' && written.get(number)?.oneof !== null)
         this.#report(
           'REQUIRED_FIELD_ADDED',
-          `${path}/${number}`,
-          `the writer lacks the required field ${field.name}`,
+          pathOf(path, field),
+          `the reader requires ${field.name}, which the writer may leave out`,
         );
     }
-    const { isStrict } = this.options;
-    if (isStrict) strictReservations(reader, writer, path, this.options, this.#report);
-    // Confluent does not compare groups, or fields that have moved into, out of or between oneofs.
-    for (const field of reader.fields) {
-      const old = allWritten.get(field.number);
-      if (old === undefined || compared.has(field)) continue;
-      const isOtherNumber = isNumber(field) && isNumber(old) && field.typeName !== old.typeName;
-      if (isStrict || isOtherNumber) this.#fields(field, old, `${path}/${field.number}`);
-    }
+    if (this.options.isStrict) strictReservations(reader, writer, path, this.options, this.#report);
     this.#scopes(reader, writer, path);
+  }
+
+  /** A reader keeps only one field of a oneof, and takes a member that it lacks for an empty oneof. */
+  #oneofs(read: ReadonlyMap<number, Field>, written: ReadonlyMap<number, Field>, path: string): void {
+    const kept = [...written.values()].filter(({ number }) => read.has(number));
+    const readOneofs = Map.groupBy(kept, ({ number }) => read.get(number)!.oneof);
+    for (const [oneof, members] of readOneofs) {
+      if (oneof === null || new Set(members.map((old) => old.oneof ?? old)).size === 1) continue;
+      const areMoved = members.filter((old) => old.oneof === null).length > 1;
+      this.#report(
+        areMoved ? 'MULTIPLE_FIELDS_MOVED_TO_ONEOF' : 'FIELD_MOVED_TO_EXISTING_ONEOF',
+        `${path}/${oneof.name}`,
+        `the writer can set several of the fields ${members.map(({ number }) => number).join(', ')} together, but the reader has them in one oneof`,
+      );
+    }
+    // A oneof may go as a whole, with its name and all its members.
+    const remaining = new Set([...kept, ...read.values()].map(({ oneof }) => oneof?.name));
+    for (const old of written.values()) {
+      if (old.oneof !== null && !read.has(old.number) && remaining.has(old.oneof.name))
+        this.#report(
+          'ONEOF_FIELD_REMOVED',
+          pathOf(path, old),
+          `the reader's oneof lacks the field ${old.name}`,
+        );
+    }
   }
 
   #fields(reader: Field, writer: Field, path: string, isInMap = false): void {
@@ -250,9 +226,10 @@ class Checker {
   #namedTypes(readerField: Field, writerField: Field, path: string): boolean {
     const [reader, writer] = [readerField.type, writerField.type] as [Message | null, Message | null];
     if (reader === null || writer === null) return readerField.typeName === writerField.typeName;
-    if (localName(reader) !== localName(writer)) return false;
-    const isComparedByName =
-      this.#local.has(reader) && this.#local.has(writer) && readerField.form !== 'group';
+    // The type of a group has the name of its field, which may change.
+    const isGroup = readerField.form === 'group';
+    if (!isGroup && localName(reader) !== localName(writer)) return false;
+    const isComparedByName = !isGroup && this.#local.has(reader) && this.#local.has(writer);
     if (reader === writer || isComparedByName) return true;
     if (!this.#imported.has(reader)) this.#imported.set(reader, new Map());
     const pairs = this.#imported.get(reader)!;

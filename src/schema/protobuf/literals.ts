@@ -91,8 +91,15 @@ export function quote(bytes: string): string {
   return `"${fromByteString(escaped)}"`;
 }
 
-/** As Java's default `DecimalFormat` prints it: no exponent, and at most three decimals, rounded half to even. */
+/** Confluent's spelling of a number, unless that has another value. */
 export function normalizeNumber(text: string): string {
+  const [rounded, value] = [roundNumber(text), parseReal(text)];
+  if (Object.is(parseReal(rounded), value)) return rounded;
+  return Object.is(value, -0) ? '-0' : String(value);
+}
+
+/** As Java's default `DecimalFormat` prints it: no exponent, and at most three decimals, rounded half to even. */
+export function roundNumber(text: string): string {
   const integer = parseInteger(text);
   if (integer !== null) return String(integer);
   const written = parseReal(text);

@@ -290,6 +290,13 @@ export function scopesOf(file: ProtoFile): (ProtoFile | Message)[] {
   return scopes;
 }
 
+/** A file that only re-exports another one stands for that file. */
+export function rootOf(file: ProtoFile): ProtoFile {
+  const [only, ...others] = file.imports.filter(({ path }) => path !== 'confluent/meta.proto');
+  const isEmpty = file.messages.length + file.enums.length + others.length === 0;
+  return isEmpty && only?.modifier === 'public' ? (file.dependencies.get(only.path) ?? file) : file;
+}
+
 export const qualify = (scope: string, name: string): string => (scope === '' ? name : `${scope}.${name}`);
 
 export const parentOf = (fullName: string): string =>

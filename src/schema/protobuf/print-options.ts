@@ -1,8 +1,9 @@
-/** Options as Confluent prints them. Text is a list of lines, so that it can be indented. */
+/** Options as Confluent prints them, where that keeps their meaning. Text is a list of lines, so that it can be indented. */
 import type { Budget } from '../budget';
+import type { PrintStyle } from '../format';
 import { isExtension } from './encode-options';
-import { normalizeNumber, quote } from './literals';
-import { type Field, isRepeated, type Option, type Value } from './model';
+import { normalizeNumber, quote, roundNumber } from './literals';
+import { type Field, isRepeated, type Option, parentOf, type Value } from './model';
 import { itemsOf } from './parse-options';
 import type { Resolver } from './symbols';
 
@@ -23,13 +24,22 @@ export const compareText = (a: string, b: string): number => (a < b ? -1 : a > b
 const isCustom = ({ path: [first] }: Option): boolean =>
   first!.isExtension && !first!.name.startsWith('confluent.');
 
+/** How the text format names a field. */
+const keyOf = ({ extendee, form, fullName, name, typeName }: Field): string =>
+  extendee !== null ? `[${fullName}]` : form === 'group' ? typeName : name;
+
 export class OptionPrinter {
-  /** @param resolver  Null for the plain form, which neither resolves nor reorders anything. */
+  readonly #isLossy: boolean;
+  readonly #isNormalized: boolean;
+
   constructor(
-    private readonly resolver: Resolver | null,
-    private readonly omitsCustom: boolean,
+    private readonly resolver: Resolver,
+    private readonly style: PrintStyle,
     private readonly budget: Budget,
-  ) {}
+  ) {
+    this.#isLossy = style === 'lossy';
+    this.#isNormalized = style === 'normalized' || this.#isLossy;
+  }
 
   /** `option name = value;` for each option. */
   statements(options: readonly Option[], scope: string): Lines {
@@ -54,8 +64,8 @@ export class OptionPrinter {
 
   #assignments(all: readonly Option[], scope: string): Lines[] {
     if (all.length === 0) return [];
-    const options = this.omitsCustom ? all.filter((option) => !isCustom(option)) : all;
-    return (this.resolver === null ? options : this.#normalize(options, scope)).map(({ path, value }) => {
+    const options = this.style === 'ignore_extensions' ? all.filter((option) => !isCustom(option)) : all;
+    return (this.#isNormalized ? this.#normalize(options, scope) : options).map(({ path, value }) => {
       const name = path.map((part) => (part.isExtension ? `(${part.name})` : part.name)).join('.');
       this.budget.spend(name.length >> 3);
       const lines =
@@ -67,11 +77,11 @@ export class OptionPrinter {
   }
 
   #value(value: Value, scope: string): Lines {
-    const isNormalized = this.resolver !== null;
+    const isNormalized = this.#isNormalized;
     this.budget.spend(20);
     if (value.kind === 'word') {
       this.budget.spend(value.text.length >> 3);
-      return [isNormalized ? normalizeNumber(value.text) : value.text];
+      return [isNormalized ? (this.#isLossy ? roundNumber : normalizeNumber)(value.text) : value.text];
     }
     if (value.kind === 'string') {
       this.budget.spend(value.bytes.length >> 1);
@@ -86,7 +96,7 @@ export class OptionPrinter {
       entries = entries
         .filter(([, item]) => itemsOf(item).length > 0)
         .map(([key, item]): [string, Value] => [
-          key.startsWith('[') ? this.#extensionKey(key.slice(1, -1), scope) : key,
+          this.#isLossy && key.startsWith('[') ? this.#extensionKey(key.slice(1, -1), scope) : key,
           item,
         ])
         .sort(([a], [b]) => compareText(a, b));
@@ -99,7 +109,7 @@ export class OptionPrinter {
   }
 
   #extension(name: string, scope: string): Field | null {
-    return this.resolver!.resolve(name, scope, isExtension, this.budget) as Field | null;
+    return this.resolver.resolve(name, scope, isExtension, this.budget) as Field | null;
   }
 
   #extensionKey(name: string, scope: string): string {
@@ -117,32 +127,69 @@ export class OptionPrinter {
         result.push(option);
         continue;
       }
-      const path = [{ name: field.fullName, isExtension: true }];
-      const value = rest.reduceRight((inner: Value, { name, isExtension }): Value => {
+      const isShadowed = !this.#isLossy && this.resolver.isShadowed(field.fullName, scope, this.budget);
+      const path = [{ name: (isShadowed ? '.' : '') + field.fullName, isExtension: true }];
+      const type = this.#isLossy ? null : field.type;
+      const nested = rest.reduceRight((inner: Value, { name, isExtension }): Value => {
         const key = isExtension ? this.#extensionKey(name, scope) : name;
         return { kind: 'message', entries: new Map([[key, inner]]) };
       }, option.value);
+      const value = this.#withFullKeys(nested, type);
       const index = singular.get(field);
       if (index !== undefined)
-        result[index] = { path, value: this.#merge(result[index]!.value, value, scope) };
+        result[index] = { path, value: this.#merge(result[index]!.value, value, type, scope) };
       else if (isRepeated(field)) result.push({ path, value });
       else singular.set(field, result.push({ path, value }) - 1);
     }
-    return result.sort((a, b) => compareText(a.path[0]!.name, b.path[0]!.name));
+    const nameOf = ({ path }: Option): string => path[0]!.name.replace(this.#isLossy ? '' : /^\./, '');
+    return result.sort((a, b) => compareText(nameOf(a), nameOf(b)));
   }
 
-  /** The distinct values of a key that both messages have form a list. */
-  #merge(earlier: Value, later: Value, scope: string): Value {
+  /** The field that a key in braces names. `protoc` looks for an extension beside the type, not beside the option. */
+  #member(type: Field['type'], key: string): Field | null {
+    if (type?.kind !== 'message') return null;
+    if (key.startsWith('[')) return this.#extension(key.slice(1, -1), parentOf(type.fullName));
+    this.budget.spend(4 + (type.fields.length >> 2));
+    return type.fields.find((field) => field.name === key || keyOf(field) === key) ?? null;
+  }
+
+  /** Gives each field one spelling, so that its values can be merged. */
+  #withFullKeys(value: Value, type: Field['type']): Value {
+    if (value.kind === 'list')
+      return { ...value, items: value.items.map((one) => this.#withFullKeys(one, type)) };
+    if (value.kind !== 'message' || type === null) return value;
+    const entries = new Map<string, Value>();
+    for (const [key, item] of value.entries) {
+      const field = this.#member(type, key);
+      const [fullKey, inner] = field ? [keyOf(field), this.#withFullKeys(item, field.type)] : [key, item];
+      const earlier = entries.get(fullKey);
+      entries.set(
+        fullKey,
+        earlier ? { kind: 'list', items: itemsOf(earlier).concat(itemsOf(inner)) } : inner,
+      );
+    }
+    return { kind: 'message', entries };
+  }
+
+  /** As Protobuf merges two messages. The values of a key that is repeated or unknown form a list. */
+  #merge(earlier: Value, later: Value, type: Field['type'], scope: string): Value {
     if (earlier.kind !== 'message' || later.kind !== 'message') return later;
     this.budget.spend(2 * earlier.entries.size);
     const entries = new Map(earlier.entries);
     for (const [key, value] of later.entries) {
-      const existing = entries.get(key);
+      const [existing, field] = [entries.get(key), this.#member(type, key)];
+      if (field?.oneof)
+        for (const other of entries.keys())
+          if (this.#member(type, other)?.oneof === field.oneof) entries.delete(other);
       if (existing === undefined) entries.set(key, value);
+      else if (field !== null && !isRepeated(field))
+        entries.set(key, this.#merge(existing, value, field.type, scope));
       else {
         const items = itemsOf(existing).concat(itemsOf(value));
-        const distinct = new Map(items.map((item) => [this.#value(item, scope).join('\n'), item]));
-        entries.set(key, { kind: 'list', items: [...distinct.values()] });
+        this.budget.spend(items.length);
+        const textOf = (item: Value): string => this.#value(item, scope).join('\n');
+        const kept = this.#isLossy ? new Map(items.map((item) => [textOf(item), item])).values() : items;
+        entries.set(key, { kind: 'list', items: [...kept] });
       }
     }
     return { kind: 'message', entries };

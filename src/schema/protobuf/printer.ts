@@ -1,9 +1,12 @@
-/** Prints a file byte for byte as Confluent does, because the GUID of a schema is a hash of this text. */
+/**
+ * Prints a file byte for byte as Confluent does, because the GUID of a schema is a hash of this text. The normalized
+ * form differs only where Confluent's would change the meaning.
+ */
 import type { Budget } from '../budget';
 import { SchemaError } from '../errors';
 import type { PrintStyle } from '../format';
 import type { LinkedFile } from './linker';
-import { isIdentifier, quote, toByteString } from './literals';
+import { isIdentifier, parseReal, quote, shortestFloat, toByteString } from './literals';
 import {
   type Enum,
   type Extend,
@@ -17,6 +20,7 @@ import {
   mapEntryOf,
   type Oneof,
   type ProtoFile,
+  parentOf,
   type Range,
   type Reserved,
   SCALARS,
@@ -38,9 +42,7 @@ export function printFile(
   budget: Budget,
 ): string {
   budget.spend(STEPS_PER_DEFINITION * definitions.length);
-  const [isNormalized, omitsExtensions] = [style === 'normalized', style === 'ignore_extensions'];
-  const options = new OptionPrinter(isNormalized ? resolver : null, omitsExtensions, budget);
-  const lines = new Printer(isNormalized, omitsExtensions, options, budget).file(file);
+  const lines = new Printer(style, new OptionPrinter(resolver, style, budget), budget).file(file);
   for (const line of lines) budget.spend(1 + Math.floor(line.length / CHARACTERS_PER_STEP));
   return lines.map((line) => `${line}\n`).join('');
 }
@@ -59,23 +61,37 @@ export function printShiftedIndexes(file: ProtoFile): string {
 const isGroup = (field: Field): boolean => field.form === 'group';
 const firstNumber = (item: Range | string): number => (typeof item === 'string' ? INT32_MAX : item.first);
 
+/** A descriptor has only the digits that a `float` holds, and its text must have the same normalized form. */
+function exactDefault({ defaultValue, typeName }: Field): Field['defaultValue'] {
+  const real = typeName === 'float' && defaultValue?.kind === 'word' ? parseReal(defaultValue.text) : null;
+  const float = Math.fround(real ?? 0);
+  return float !== 0 && Number.isFinite(float) ? word(String(shortestFloat(float))) : defaultValue;
+}
+
 class Printer {
+  readonly #isLossy: boolean;
+  readonly #isNormalized: boolean;
+  readonly #omitsExtensions: boolean;
+
   constructor(
-    private readonly isNormalized: boolean,
-    private readonly omitsExtensions: boolean,
+    style: PrintStyle,
     private readonly options: OptionPrinter,
     private readonly budget: Budget,
-  ) {}
+  ) {
+    this.#isLossy = style === 'lossy';
+    this.#isNormalized = style === 'normalized' || this.#isLossy;
+    this.#omitsExtensions = style === 'ignore_extensions';
+  }
 
   file(file: ProtoFile): Lines {
     const head: string[] = [];
-    if (file.syntax === 'proto3' || (file.syntax !== null && !this.isNormalized))
+    if (file.syntax === 'proto3' || (file.syntax !== null && !this.#isNormalized))
       head.push(`syntax = "${file.syntax}";`);
     if (file.fullName !== '') head.push(`package ${file.fullName};`);
     const imports = (modifier: 'public' | null): Lines => {
       const paths = file.imports.filter((item) => item.modifier === modifier).map(({ path }) => path);
       const keyword = modifier === null ? 'import' : 'import public';
-      return (this.isNormalized ? [...new Set(paths)].sort() : paths).map(
+      return (this.#isNormalized ? [...new Set(paths)].sort() : paths).map(
         (path) => `${keyword} ${quote(toByteString(path))};`,
       );
     };
@@ -101,11 +117,16 @@ class Printer {
   }
 
   #sorted<T>(items: readonly T[], compare: (a: T, b: T) => number): readonly T[] {
-    return this.isNormalized ? items.toSorted(compare) : items;
+    return this.#isNormalized ? items.toSorted(compare) : items;
+  }
+
+  /** `protoc` resolves the options of a message outside of it. */
+  #scopeAround(fullName: string): string {
+    return this.#isLossy ? fullName : parentOf(fullName);
   }
 
   #typeName(type: Message | Enum | null, written: string): string {
-    if (!this.isNormalized || (type === null && SCALARS.has(written))) return written;
+    if (!this.#isNormalized || (type === null && SCALARS.has(written))) return written;
     if (type === null) throw new SchemaError(`the schema refers to ${written}, which is not a known type`);
     return `.${type.fullName}`;
   }
@@ -113,7 +134,7 @@ class Printer {
   /** Messages keep their order in both forms, since records name them by index. */
   #types({ messages, enums }: Scope): Lines {
     return messages
-      .filter((message) => !this.isNormalized || !isMapEntry(message))
+      .filter((message) => !this.#isNormalized || !isMapEntry(message))
       .flatMap((message) => this.#message(`message ${message.name}`, message))
       .concat(enums.flatMap((type) => this.#enum(type)));
   }
@@ -128,10 +149,10 @@ class Printer {
         .filter((field) => isGroup(field) === areGroups)
         .flatMap((field) => this.#field(field, message));
     const lowestNumber = (oneof: Oneof): number => members.get(oneof)![0]!.number;
-    const oneofs = message.oneofs.filter((oneof) => !this.isNormalized || members.get(oneof)!.length > 0);
+    const oneofs = message.oneofs.filter((oneof) => !this.#isNormalized || members.get(oneof)!.length > 0);
     return this.#block(head, [
       this.#reserved(message.reserved, FIELD_NUMBER_MAX),
-      this.options.statements(message.options, message.fullName),
+      this.options.statements(message.options, this.#scopeAround(message.fullName)),
       fieldsOf(null, false),
       this.#sorted(oneofs, (a, b) => lowestNumber(a) - lowestNumber(b)).flatMap((oneof) =>
         this.#block(`oneof ${oneof.name}`, [
@@ -149,7 +170,8 @@ class Printer {
 
   #field(field: Field, scope: Scope): Lines {
     const options = [...field.options];
-    const { defaultValue, jsonName, number } = field;
+    const { jsonName, number } = field;
+    const defaultValue = this.#isNormalized && !this.#isLossy ? exactDefault(field) : field.defaultValue;
     // Confluent prints the default of a `bytes` field without quotes. That can be read back only if it is one word.
     if (field.typeName === 'bytes' && defaultValue?.kind === 'string' && isIdentifier(defaultValue.bytes))
       options.push(standardOption('default', word(defaultValue.bytes)));
@@ -167,7 +189,7 @@ class Printer {
       return this.#message(head, field.type as Message);
     }
     this.budget.spend(field.type?.options.length ?? 0);
-    const entry = this.isNormalized || field.form === 'map' ? mapEntryOf(field) : null;
+    const entry = this.#isNormalized || field.form === 'map' ? mapEntryOf(field) : null;
     const type =
       entry === null
         ? label + this.#typeName(field.type, field.typeName)
@@ -179,7 +201,7 @@ class Printer {
     this.budget.spend(10);
     if (typeof item === 'string') return quote(item);
     const { first, last, isSingle } = item;
-    if (isSingle || (this.isNormalized && first === last)) return String(first);
+    if (isSingle || (this.#isNormalized && first === last)) return String(first);
     return `${first} to ${last === FIELD_NUMBER_MAX || last >= max ? 'max' : last}`;
   }
 
@@ -187,7 +209,7 @@ class Printer {
   #reserved(statements: Reserved, max: number): Lines {
     const compare = (a: Range | string, b: Range | string): number =>
       firstNumber(a) - firstNumber(b) || compareText(String(a), String(b));
-    const lists = this.isNormalized
+    const lists = this.#isNormalized
       ? statements
           .flat()
           .sort(compare)
@@ -198,20 +220,23 @@ class Printer {
 
   /** The normalized form has one statement for each range, with the options repeated. */
   #extensionRanges({ extensionRanges, fullName }: Message): Lines {
-    if (this.omitsExtensions) return [];
-    const statements = this.isNormalized
+    if (this.#omitsExtensions) return [];
+    const statements = this.#isNormalized
       ? extensionRanges
           .flatMap(({ ranges, options }) => ranges.map((range) => ({ ranges: [range], options })))
           .sort((a, b) => a.ranges[0]!.first - b.ranges[0]!.first)
       : extensionRanges;
     return statements.flatMap(({ ranges, options }) => {
       const list = ranges.map((range) => this.#range(range, FIELD_NUMBER_MAX)).join(', ');
-      return this.options.declaration(`extensions ${list}`, options, fullName, ';');
+      return this.options.declaration(`extensions ${list}`, options, this.#scopeAround(fullName), ';');
     });
   }
 
   #enum(type: Enum): Lines {
-    const values = this.#sorted(type.values, (a, b) => a.number - b.number || compareText(a.name, b.name));
+    // The first value is the default, and the first name of a number is the one that JSON has.
+    const values = this.#isLossy
+      ? this.#sorted(type.values, (a, b) => a.number - b.number || compareText(a.name, b.name))
+      : type.values.slice(0, 1).concat(this.#sorted(type.values.slice(1), (a, b) => a.number - b.number));
     const lines = this.#reserved(type.reserved, INT32_MAX).concat(
       this.options.statements(type.options, type.fullName),
       values.flatMap(({ name, number, options }) =>
@@ -223,11 +248,11 @@ class Printer {
 
   /** The normalized form has one block for each extended message. */
   #extends(scope: Scope): Lines {
-    if (this.omitsExtensions) return [];
+    if (this.#omitsExtensions) return [];
     const blocks = new Map<Extend | string, { name: string; fields: Field[] }>();
     for (const extend of scope.extends) {
       const name = this.#typeName(extend.type, extend.typeName);
-      const key = this.isNormalized ? name : extend;
+      const key = this.#isNormalized ? name : extend;
       if (!blocks.has(key)) blocks.set(key, { name, fields: [] });
       for (const field of extend.fields) blocks.get(key)!.fields.push(field);
     }

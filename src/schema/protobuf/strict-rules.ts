@@ -65,7 +65,7 @@ function losesNumbers(reader: Field, writer: Field): boolean {
   return read !== null && written !== null && (read[0] > written[0] || read[1] < written[1]);
 }
 
-export const isNumber = ({ type, typeName }: Field): boolean =>
+const isNumber = ({ type, typeName }: Field): boolean =>
   type === null && (SCALARS.get(typeName)?.family ?? 'bytes') !== 'bytes';
 
 /**

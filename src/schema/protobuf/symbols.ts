@@ -111,6 +111,11 @@ export class Resolver {
     return entry.definition;
   }
 
+  /** Whether an inner scope would lead `protoc` astray if the full name had no leading dot. */
+  isShadowed(fullName: string, scope: string, budget: Budget): boolean {
+    return this.#asProtoc(fullName, scope, () => true, budget) !== this.#findVisible(fullName);
+  }
+
   #findVisible(fullName: string): Definition | undefined {
     const entry = this.find(fullName);
     return entry !== undefined && this.#visible.has(entry.file) ? entry.definition : undefined;

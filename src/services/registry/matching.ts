@@ -107,6 +107,28 @@ function hasSameMetadata({ metadata }: SchemaContent, { schema, version }: Subje
 }
 
 /**
+ * A stored text may have lost details when it was normalized. Its producers must still get its id, because as a new
+ * version their schema could be incompatible with later ones, or displace the latest.
+ */
+async function findLossy(
+  work: Work,
+  { source }: Candidate,
+  versions: readonly SubjectVersion[],
+): Promise<SubjectVersion | null> {
+  if (versions.length === 0) return null;
+  const job = {
+    type: 'PROTOBUF',
+    source,
+    isNew: false,
+    style: 'lossy',
+    digestStyles: [],
+    check: null,
+  } as const;
+  const { printed } = await work.run(job);
+  return versions.find(({ schema }) => schema.schema === printed) ?? null;
+}
+
+/**
  * Compares with stored schemas as this registry prints them. That also finds what another registry stored with
  * other spacing, Avro properties in another order, and Avro references that the client has inlined.
  */
@@ -122,6 +144,7 @@ export class Matcher {
   ): Promise<SubjectVersion | null> {
     const { content, forms } = candidate;
     const { schemaType } = content;
+    const mayBeLossy: SubjectVersion[] = [];
     for (const version of search.versions.toReversed()) {
       const { schema } = version;
       if (schema.schemaType !== schemaType || !isSameJson(content.ruleSet, schema.ruleSet)) continue;
@@ -136,8 +159,9 @@ export class Matcher {
       if (stored.plain === forms.plain || (ignoresOrder && stored.normalized === forms.normalized))
         return version;
       if (schemaType === 'AVRO' && stored.resolved === forms.resolved) return version;
+      if (schemaType === 'PROTOBUF' && (search.normalize || ignoresOrder)) mayBeLossy.push(version);
     }
-    return null;
+    return findLossy(work, candidate, mayBeLossy);
   }
 
   /** Saves parsing a schema that was just registered. */

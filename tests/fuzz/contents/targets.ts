@@ -23,6 +23,7 @@ export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
   'schema-validation': () => import('./schema-validation'),
   'protobuf-text': () => import('./protobuf-text'),
   'protobuf-descriptor': () => import('./protobuf-descriptor'),
+  'protobuf-compatibility': () => import('./protobuf-compatibility'),
   'protobuf-payload': () => import('./protobuf-payload'),
   'link-frames': () => import('./link-frames'),
   'link-messages': () => import('./link-messages'),

@@ -1,7 +1,8 @@
 /**
  * Compares the Protobuf parser with `protoc` on generated files: both must accept the same files and build the same
  * descriptors. A file that we accept only through a documented tolerance must be one that `protoc` rejects. The plain
- * text that we print, and the descriptor of `protoc`, must also read back as the same schema.
+ * text that we print, and the descriptor of `protoc`, must also read back as the same schema, and
+ * `protoc` must build the same descriptor from the normalized text, apart from the order of declarations.
  * `protoc` is taken from $PROTOC, or else installed from conda-forge with `micromamba`.
  */
 import assert from 'node:assert/strict';
@@ -75,6 +76,52 @@ function comparable(descriptor: FileDescriptorProto, registry: Registry): unknow
   });
 }
 
+type Named = { name?: string; number?: number; start?: number; oneofIndex?: unknown };
+
+/** Also removes the order of declarations, except where it selects an enum's default or the name of a number. */
+function meaningOf(set: Buffer, registry: Registry): unknown {
+  const json = comparable(fromBinary(FileDescriptorSetSchema, set).file[0]!, registry) as JsonObject;
+  const paths = (json.dependency ?? []) as string[];
+  json.publicDependency = ((json.publicDependency ?? []) as number[]).map((index) => paths[index]!);
+  return JSON.parse(JSON.stringify(json), (key, value) => {
+    if (key === 'value' && Array.isArray(value))
+      return [value[0], ...value.toSorted((a: Named, b: Named) => a.number! - b.number!)];
+    for (const field of (value?.oneofDecl && value.field) || [])
+      if (field.oneofIndex !== undefined) field.oneofIndex = value.oneofDecl[field.oneofIndex].name;
+    for (const list of UNORDERED)
+      value?.[list]?.sort((a: Named, b: Named) => (sortKey(a) < sortKey(b) ? -1 : 1));
+    return value;
+  });
+}
+
+const UNORDERED = [
+  'field',
+  'extension',
+  'oneofDecl',
+  'reservedRange',
+  'reservedName',
+  'extensionRange',
+  'dependency',
+  'publicDependency',
+];
+const sortKey = (item: Named): string => `${item.name ?? item.start ?? item}`;
+
+function compareNormalized(
+  schema: ProtobufSchema,
+  original: Buffer,
+  protoc: Protoc,
+  registry: Registry,
+): void {
+  const normalized = schema.print('normalized', budget());
+  assert.equal(parse(normalized).print('normalized', budget()), normalized);
+  // Every printed form has Confluent's `bytes` default without quotes.
+  const quoted = normalized.replace(/(bytes \w+ = \d+ \[[^;]*?default = )(\w+)/g, '$1"$2"');
+  writeFileSync(join(protoc.folder, 'main.proto'), quoted);
+  const compiled = protoc.compile('main.proto');
+  assert.ok(typeof compiled !== 'string', `protoc refuses the normalized text: ${compiled}`);
+  assert.deepEqual(meaningOf(compiled, registry), meaningOf(original, registry));
+}
+
 type Outcome = 'accepted' | 'rejected' | 'tolerated';
 
 /** @throws AssertionError */
@@ -105,6 +152,7 @@ function compare(text: string, protoc: Protoc, registry: Registry): Outcome {
   assert.deepEqual([read.checkCanRead(schema, options), schema.checkCanRead(read, options)], [[], []]);
   const printed = read.print('plain', budget());
   assert.equal(parse(printed).print('plain', budget()), printed);
+  compareNormalized(schema, theirs, protoc, registry);
   return 'accepted';
 }
 

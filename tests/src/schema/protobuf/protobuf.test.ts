@@ -3,6 +3,9 @@ import { LimitError, PayloadError, SchemaError } from '../../../../src/schema/er
 import type { JsonStyle, PrintStyle } from '../../../../src/schema/format';
 import { parseJson } from '../../../../src/schema/json';
 import { protobufFormat } from '../../../../src/schema/protobuf/schema';
+import { createTarget } from '../../../fuzz/contents/protobuf-compatibility';
+import { SeededRandom } from '../../../sim/random';
+import { PROTO_REFERENCES } from '../../../support/proto-files';
 
 const budget = () => new Budget(BACKGROUND_STEPS);
 const proto3 = (body: string) => `syntax = "proto3"; ${body}`;
@@ -103,6 +106,34 @@ service Orders {
     expect(normalized).toContain('  SENT = 1;\n  PAID = 2;');
   });
 
+  test.each([
+    [
+      '(opt.rule_Field).inner.min = 1, (opt.rule_Field).inner.level = LOW',
+      '{ inner: { level: LOW, min: 1 } }',
+    ],
+    ['(opt.rule_Field) = { tags: "a" }, (opt.rule_Field).tags = "a"', '{ tags: [ "a", "a" ] }'],
+    ['(opt.rule_Field).real = 1e-4', '{ real: 0.0001 }'],
+    ['(opt.rule_Field).real = 1, (opt.rule_Field).flag = true', '{ flag: true }'],
+    ['(opt.rule_Field) = { [extra]: "x" }', '{ [opt.extra]: "x" }'],
+  ])('the options %s are normalized as %s', (options, expected) => {
+    const text = proto3(`import "options.proto"; message M { bool f = 1 [${options}]; }`);
+    const normalized = parse(text, PROTO_REFERENCES).print('normalized', budget());
+    expect(normalized.replace(/\s+/g, ' ')).toContain(`[(opt.rule_Field) = ${expected}]`);
+  });
+
+  test('a normalized option keeps its leading dot where an inner scope has its first name', () => {
+    const text = proto3('package shop.opt; import "options.proto"; option (.opt.real_File) = 1;');
+    expect(parse(text, PROTO_REFERENCES).print('normalized', budget())).toContain('(.opt.real_File) = 1');
+  });
+
+  test.each([
+    ['B = 2; C = 3; A = 1;', 'B = 2; A = 1; C = 3;'],
+    ['Z = 0; N = -1;', 'Z = 0; N = -1;'],
+    ['option allow_alias = true; Z = 0; B = 1; A = 1;', 'Z = 0; B = 1; A = 1;'],
+  ])('the enum %s keeps its default and its names when it is normalized', (values, expected) => {
+    expect(print(`enum E { ${values} }`, 'normalized').replace(/\s+/g, ' ')).toContain(expected);
+  });
+
   test('a text and its descriptor have the same normalized form', () => {
     const descriptor = print(ORDER, 'serialized');
     expect(print(descriptor, 'normalized')).toBe(print(ORDER, 'normalized'));
@@ -141,7 +172,10 @@ service Orders {
     ['int64', '-0x10', '-0x10', '-16'],
     ['uint64', '18446744073709551615', '18446744073709551615', '18446744073709551615'],
     ['double', '1.50e3', '1.50e3', '1500'],
-    ['double', '0.0625', '0.0625', '0.062'],
+    ['double', '0.06250', '0.06250', '0.0625'],
+    ['double', '-0', '-0', '-0'],
+    ['float', '1E-9', '1E-9', '1e-9'],
+    ['float', '3.14159265358979', '3.14159265358979', '3.1415927'],
     ['float', '-inf', '-inf', '-inf'],
     ['string', '"\\303\\251\\n"', '"é\\n"', '"é\\n"'],
     ['bytes', '"abc"', 'abc', 'abc'],
@@ -275,10 +309,25 @@ describe('compatibility', () => {
       null,
     ],
     ['optional E a = 1;', 'oneof o { E a = 1; E b = 2; }', '', ''],
-    ['optional E a = 1;', 'oneof o { string a = 1; }', '', 'FIELD_SCALAR_KIND_CHANGED #/M/1'],
+    ['optional E a = 1;', 'oneof o { string a = 1; }', 'FIELD_SCALAR_KIND_CHANGED #/M/o/1', null],
+    ['oneof o { N a = 1; }', 'optional M a = 1;', 'FIELD_NAMED_TYPE_CHANGED #/M/1', null],
+    ['oneof o { N a = 1; }', 'oneof p { bytes a = 1; }', 'FIELD_KIND_CHANGED #/M/p/1', null],
+    ['oneof o { E a = 1; }', 'required E a = 1;', 'REQUIRED_FIELD_ADDED #/M/1', null],
+    ['oneof o { E a = 1; E b = 2; }', 'oneof p { E a = 1; E b = 2; E c = 3; }', '', ''],
+    ['oneof o { E a = 1; E b = 2; }', 'oneof o { E a = 1; } optional E b = 2;', '', ''],
+    ['oneof o { E a = 1; E b = 2; }', 'oneof o { E a = 1; } oneof p { E b = 2; }', '', ''],
+    ['oneof o { E a = 1; E b = 2; }', '', '', ''],
+    ['oneof o { E a = 1; E b = 2; }', 'oneof p { E a = 1; }', 'ONEOF_FIELD_REMOVED #/M/o/2', null],
+    ['oneof o { E a = 1; }', 'oneof o { E b = 2; }', 'ONEOF_FIELD_REMOVED #/M/o/1', null],
+    [
+      'oneof o { E a = 1; } oneof p { E b = 2; }',
+      'oneof q { E a = 1; E b = 2; }',
+      'FIELD_MOVED_TO_EXISTING_ONEOF #/M/q',
+      null,
+    ],
     ['reserved 1 to 3;', 'optional E a = 2;', '', 'RESERVED_NUMBER_REUSED #/M/2'],
     ['optional int64 a = 1;', 'optional int32 a = 1;', 'FIELD_TYPE_NARROWED #/M/1', null],
-    ['optional int32 a = 1;', 'oneof o { sint32 a = 1; }', 'FIELD_SCALAR_KIND_CHANGED #/M/1', null],
+    ['optional int32 a = 1;', 'oneof o { sint32 a = 1; }', 'FIELD_SCALAR_KIND_CHANGED #/M/o/1', null],
     ['optional E a = 1;', 'optional uint32 a = 1;', '', 'FIELD_TYPE_NARROWED #/M/1'],
     ['optional bytes a = 1;', 'optional string a = 1;', '', 'FIELD_TYPE_NARROWED #/M/1'],
     ['repeated string a = 1;', 'optional string a = 1;', '', 'FIELD_NO_LONGER_REPEATED #/M/1'],
@@ -286,9 +335,10 @@ describe('compatibility', () => {
     [
       'optional group G = 1 { optional E a = 1; }',
       'optional group G = 1 { optional N a = 1; }',
-      '',
       'FIELD_NAMED_TYPE_CHANGED #/M/1, FIELD_KIND_CHANGED #/M/G/1',
+      null,
     ],
+    ['optional group G = 1 {}', 'optional group H = 1 {}', '', ''],
   ])('a change from %j to %j gives %j, and %j when strict', (before, after, expected, strict) => {
     const [writer, reader] = [message(before), message(after)];
     expect(findings(reader, writer)).toBe(expected);
@@ -297,6 +347,19 @@ describe('compatibility', () => {
 
   test('reserving the number of a removed field is strictly forward compatible', () => {
     expect(findings(message('optional E a = 2;'), message('reserved 2;'), true, true)).toBe('');
+  });
+
+  test('a file that only re-exports another is compared as that file', () => {
+    const text = (type: string) => proto3(`package a; message M { ${type} a = 1; }`);
+    const wrapper = (type: string) => parse(proto3('import public "m.proto";'), { 'm.proto': text(type) });
+    expect(findings(wrapper('string'), wrapper('int64'))).toBe('FIELD_SCALAR_KIND_CHANGED #/M/1');
+    expect(findings(wrapper('int64'), parse(text('int64')))).toBe('');
+  });
+
+  test('what one schema wrote is read unchanged with a schema that is called compatible', () => {
+    const [target, random] = [createTarget(), new SeededRandom(1)];
+    const outcomes = Array.from({ length: 150 }, () => target.run(target.generate(random)));
+    expect(new Set(outcomes)).toEqual(new Set(['accepted', 'rejected']));
   });
 
   test('another package is incompatible', () => {

@@ -47,6 +47,39 @@ describe('a Protobuf look-up equates two forms only if every message keeps its i
   });
 });
 
+describe('a Protobuf schema that lost details when it was normalized', () => {
+  const file = (options: string, values: string): string =>
+    `syntax = "proto3";\n\nimport "google/protobuf/descriptor.proto";\n\nmessage Rule {\n  .Rule inner = 1;\n  double least = 2${options};\n}\nenum E {\n${values}}\n\nextend .google.protobuf.FieldOptions {\n  .Rule rule = 5000;\n}\n`;
+  const sent = protobuf(
+    file(' [(rule).inner.least = 0.0625, (rule).inner.inner.least = 1]', 'Z = 0; N = -1;'),
+  );
+  const stored = file(
+    ' [(rule) = {\n    inner: [\n      {\n        least: 0.062\n      },\n      {\n        inner: {\n          least: 1\n        }\n      }\n    ]\n  }]',
+    '  N = -1;\n  Z = 0;\n',
+  );
+  const upgraded = async () => {
+    const { registry } = new TestRegistry();
+    await registry.register('s', { ...protobuf(stored), id: 7 }, { isImport: true });
+    return registry;
+  };
+
+  test.each([true, false])('is found by a look-up with normalize=%j', async (normalize) => {
+    const found = await (await upgraded()).lookUp('s', sent, { normalize });
+    expect(found?.schema).toMatchObject({ id: 7, schema: stored });
+  });
+
+  test('keeps its id when it is registered again', async () => {
+    expect((await (await upgraded()).register('s', sent, { normalize: true })).schema.id).toBe(7);
+  });
+
+  test('is stored whole under another subject, where its fourth decimal counts', async () => {
+    const registry = await upgraded();
+    expect((await registry.register('t', sent, { normalize: true })).schema.schema).toContain('0.0625');
+    const other = protobuf(sent.schema.replace('0.0625', '0.0624'));
+    expect(await registry.lookUp('t', other, { normalize: true })).toBeNull();
+  });
+});
+
 describe('a .proto file with comments', () => {
   const lines = ['// Orders', 'syntax = "proto3"; // The syntax', 'message A {} // One', 'message B {}'];
 
