@@ -60,8 +60,11 @@ export interface CompatibilityOptions {
   readonly acceptsMisreading?: boolean;
 }
 
-/** `wire`: the format's own JSON encoding, as REST Proxy has it. `readable`: plain unions, and logical types as text. */
-export type JsonStyle = 'wire' | 'readable';
+/**
+ * `wire`: the format's own JSON encoding, as REST Proxy has it. `readable`: plain unions, and logical types as text.
+ * `row`: readable, but Protobuf has the names, nulls, numbers and times that a row has with Connect's JSON converter.
+ */
+export type JsonStyle = 'wire' | 'readable' | 'row';
 
 /** Reads and writes the payloads of one type. Payloads exclude the frame: magic byte, id and message indexes. */
 export interface PayloadCodec {
@@ -73,7 +76,7 @@ export interface PayloadCodec {
   validate(bytes: Buffer, start: number, end: number, budget: Budget): string | null;
   /** Returns JSON text with exact numbers. @throws PayloadError, LimitError */
   decode(payload: Buffer, style: JsonStyle, budget: Budget): string;
-  /** `readable` accepts both styles. @throws PayloadError, LimitError */
+  /** Each style accepts the earlier ones too. @throws PayloadError, LimitError */
   encode(value: JsonValue, style: JsonStyle, budget: Budget): Buffer;
   /** Readable JSON with every field, to be edited. It may break a JSON Schema's patterns and conditions. @throws LimitError */
   example(budget: Budget): string;

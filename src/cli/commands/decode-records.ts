@@ -1,11 +1,12 @@
 /** Decodes the keys and values of `consume` that name a schema. */
-import { type ConnectSchema, connectSchemaOf } from '../../client/cdc/connect-schema';
+import { type ConnectSchema, connectSchemaOf, fromProtobuf } from '../../client/cdc/connect-schema';
 import { unambiguousJson } from '../../client/cdc/either-form';
 import type { ConnectJson } from '../../client/cdc/logical-values';
 import type { ReadRecord } from '../../client/consume/reader';
 import { decodeFrames } from '../../client/registry/framed-records';
 import { RegistryError } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
+import { isConnectSchema } from '../../schema/connect-keyword';
 import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
 import type { JsonStyle, ParsedSchema } from '../../schema/format';
 import { framingOf } from '../../schema/frame-writer';
@@ -101,17 +102,25 @@ export class RecordDecoder {
     const budget = commandBudget('decoding');
     const codec = schema.codec(message, budget);
     const framing = framingOf(bytes, frame, schema.type, codec);
-    const json = codec.decode(payload, this.style, budget);
+    const isProtobuf = schema.type === 'PROTOBUF';
+    const json = codec.decode(payload, isProtobuf && connect ? 'row' : this.style, budget);
     // In JSON a line break is white space.
     const line = Buffer.from(json.replace(/[\r\n]+/g, ' '));
-    if (schema.type === 'PROTOBUF' && codec.recordName !== schema.codec(FIRST_MESSAGE, budget).recordName)
-      return { json: line, framing, message: codec.recordName! };
-    if (schema.type === 'PROTOBUF' || (connect === undefined && schema.type === 'AVRO'))
-      return { json: line, framing };
-    if (!this.#connectSchemas.has(schema))
-      this.#connectSchemas.set(schema, connectSchemaOf(schema.print('resolved', budget)));
-    const connectSchema = this.#connectSchemas.get(schema);
-    if (connectSchema === undefined) return { json: line, framing };
+    if (connect === undefined && schema.type !== 'JSON') {
+      const isOther = isProtobuf && codec.recordName !== schema.codec(FIRST_MESSAGE, budget).recordName;
+      return isOther ? { json: line, framing, message: codec.recordName! } : { json: line, framing };
+    }
+    if (!this.#connectSchemas.has(schema)) {
+      const text = schema.print('resolved', budget);
+      const isConverted = connect !== undefined || isConnectSchema(text);
+      this.#connectSchemas.set(
+        schema,
+        isProtobuf ? fromProtobuf(text) : isConverted ? connectSchemaOf(text) : undefined,
+      );
+    }
+    const known = this.#connectSchemas.get(schema);
+    if (known === undefined) return { json: line, framing };
+    const connectSchema = isProtobuf ? { ...known, name: codec.recordName! } : known;
     const shown = connect ? connect.convert(line, connectSchema) : unambiguousJson(line, connectSchema);
     return { json: shown ?? line, framing };
   }

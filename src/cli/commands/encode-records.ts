@@ -15,6 +15,7 @@ import {
   type SchemaLookup,
 } from '../../client/registry/topic-framing';
 import { isConnectEnvelope, writeConnectJson } from '../../schema/connect-json';
+import { isConnectSchema } from '../../schema/connect-keyword';
 import { LimitError, PayloadError } from '../../schema/errors';
 import { frameRecord, type TopicFraming } from '../../schema/frame-writer';
 import { FIRST_MESSAGE, type Side } from '../../schema/framing';
@@ -124,8 +125,8 @@ async function loadEncoder(
   if (typeof named === 'string')
     throw new ArgumentError(`--${side}-message ${message}: expected one of ${named}`);
   const { guid, id, schema: text } = found;
-  // Avro's decimals are numbers in both forms.
-  const connect = schema.type === 'JSON' ? connectSchemaOf(text) : undefined;
+  // Avro's decimals are numbers in both forms, and a JSON Schema accepts only the stored one.
+  const connect = isConnectSchema(text) ? connectSchemaOf(text) : undefined;
   const ofTopic =
     chosen === undefined ? await topicFraming(cluster, lookupIn(schemas, subject), topic, side) : null;
   return (record) => {

@@ -16,6 +16,8 @@ export interface ConnectSchema {
   readonly isAvroLogicalType?: boolean;
   /** Decoded Avro has bytes as Latin-1 text; Connect's JSON has them in base64. */
   readonly hasLatin1Bytes?: boolean;
+  /** By default, the Protobuf converter writes NULL like 0, false or an empty string. */
+  readonly lacksNulls?: boolean;
 }
 
 interface AvroNode {
@@ -26,16 +28,58 @@ interface AvroNode {
   readonly fields?: readonly { readonly name: string; readonly type: unknown; readonly default?: unknown }[];
 }
 
+interface JsonSchemaNode {
+  readonly type?: string;
+  readonly title?: string;
+  readonly default?: unknown;
+  readonly oneOf?: readonly JsonSchemaNode[];
+  readonly properties?: Readonly<Record<string, JsonSchemaNode>>;
+  readonly additionalProperties?: JsonSchemaNode | boolean;
+  readonly items?: JsonSchemaNode;
+  readonly 'connect.parameters'?: ConnectSchema['parameters'];
+}
+
 /** From the text of a schema in the registry. undefined unless one of Connect's converters has registered it. */
 export function connectSchemaOf(text: string): ConnectSchema | undefined {
   try {
     const own = connectTextIn(text);
-    return own === null ? fromAvro(text) : (JSON.parse(own) ?? undefined);
+    if (own !== null) return JSON.parse(own) ?? undefined;
+    return (
+      fromAvro(text) ??
+      (/"connect\.(?:index|type)"/.test(text) ? fromJsonSchema(JSON.parse(text)) : undefined)
+    );
   } catch {
     // The registry accepts comments in a schema. Its columns then stay as they are stored.
     return undefined;
   }
 }
+
+/** Confluent's JSON Schema converter writes the name of a type as its title, and an optional type as a union with null. */
+function fromJsonSchema(node: JsonSchemaNode): ConnectSchema {
+  const [first, ...others] = node.oneOf?.filter(({ type }) => type !== 'null') ?? [];
+  if (first !== undefined) return others.length > 0 ? {} : { ...fromJsonSchema(first), optional: true };
+  const { additionalProperties, items, properties, 'connect.parameters': parameters = {} } = node;
+  return {
+    // With `decimal.format=NUMERIC`, a decimal needs no conversion.
+    name: node.type === 'number' ? undefined : node.title,
+    parameters,
+    default: node.default,
+    fields: Object.entries(properties ?? {}).map(([field, type]) => ({ ...fromJsonSchema(type), field })),
+    items: items && fromJsonSchema(items),
+    ...(typeof additionalProperties === 'object' && !properties
+      ? { values: fromJsonSchema(additionalProperties) }
+      : {}),
+  };
+}
+
+/** Confluent's Protobuf converter keeps only the name of the whole schema, as that of the message. */
+export const fromProtobuf = (text: string): ConnectSchema => ({
+  lacksNulls: !/\boptional\s|google\/protobuf\/wrappers/.test(text),
+});
+
+/** Debezium's key, event or flattened row. */
+export const isDebeziumMessage = (fullName: string): boolean =>
+  /^(?!google\.).+\.(?:Key|Value|Envelope)$/.test(fullName);
 
 /** Connect's Avro converter keeps logical types in `connect.name`. */
 function fromAvro(avro: string): ConnectSchema | undefined {

@@ -38,6 +38,7 @@ const TABLE_LENGTH_MAX = 300;
 /** Sorts after all keys. */
 const KEYLESS = '\u0100';
 const SORTED_LENGTH_MAX = 60;
+const ZEROS: readonly string[] = ['0', 'false', '""'];
 const CONNECTOR_NAME = '__debezium.context.connectorName';
 const [OLD_KEY, NEW_KEY] = ['__debezium.oldkey', '__debezium.newkey'];
 
@@ -81,6 +82,10 @@ function tableInSchema(part: Part | null): string | undefined {
   return typeof name === 'string' ? /^(.+)\.(?:Key|Value)$/.exec(name)?.[1] : undefined;
 }
 
+/** Copies, because a slice would keep the whole name in memory. */
+const shortened = (name: string): string =>
+  name.length > TABLE_LENGTH_MAX ? Buffer.from(name).toString('utf8', 0, TABLE_LENGTH_MAX) : name;
+
 /** FNV-1a. */
 function shapeOf(columns: Columns): number {
   let hash = 0x811c9dc5;
@@ -98,6 +103,7 @@ const isMangledEvent = (value: Buffer, fields: Columns | null): boolean =>
 
 interface Content {
   readonly table: string;
+  readonly shard?: string | undefined;
   readonly operation: Version['operation'];
   readonly columns: Columns | null;
   readonly isUnreadable: boolean;
@@ -147,7 +153,7 @@ export class ChangeReader {
     event: ChangeEvent | null,
     schema: ConnectSchema | undefined,
   ): Version {
-    const { columns, isFromDebezium, isUnreadable, operation, table } = content;
+    const { columns, isFromDebezium, isUnreadable, operation, shard, table } = content;
     const version: Version = {
       partition: record.partition,
       offset: record.offset,
@@ -155,13 +161,12 @@ export class ChangeReader {
       committedAtMs: event?.committedAtMs ?? null,
       // An incremental snapshot reads its rows beside the log.
       position: event === null || event.isIncrementalSnapshot ? null : event.position,
-      // Copied, because a slice would keep the whole name in memory.
-      table:
-        table.length > TABLE_LENGTH_MAX ? Buffer.from(table).toString('utf8', 0, TABLE_LENGTH_MAX) : table,
+      table: shortened(table),
       operation,
       row: columns && rowOf(columns),
       shape: columns === null || !isFromDebezium || isUnreadable || columns.has('_id') ? 0 : shapeOf(columns),
     };
+    if (shard) version.shard = shortened(shard);
     if (isUnreadable) version.isUnreadable = true;
     if (columns === null) return version;
     for (const [name, json] of columns) {
@@ -169,6 +174,8 @@ export class ChangeReader {
       version.hasPlaceholders = true;
       this.warnings.trust('nulledArrays', name);
     }
+    if (isFromDebezium && schema?.lacksNulls && columns.values().some((json) => ZEROS.includes(json)))
+      this.warnings.add('zeroed');
     const defaulted: string[] = [];
     for (const { isDefault, name } of isFromDebezium ? this.#defaults.of(schema, event !== null) : []) {
       const json = columns.get(name);
@@ -207,7 +214,15 @@ export class ChangeReader {
       tableInSchema(value) ??
       ['db', 'schema', 'table'].map(added).filter(Boolean).join('.');
     const isFromDebezium = table !== '' || headers.some((header) => header.key.startsWith('__debezium.'));
-    const deletion: Content = { table, operation: 'put', columns: null, isUnreadable: false, isFromDebezium };
+    const shard = added('table')?.replaceAll('"', '');
+    const deletion: Content = {
+      table,
+      shard,
+      operation: 'put',
+      columns: null,
+      isUnreadable: false,
+      isFromDebezium,
+    };
     if (value === null || isNull(value)) return { ...deletion, operation: 'tombstone' };
     if (/^"?true"?$/.test(fields?.get('__deleted') ?? '') || fields?.get('__op') === '"d"') return deletion;
     const { bytes } = value;

@@ -14,6 +14,8 @@ export interface Stamp {
 export interface Version extends Stamp {
   /** Several tables may be routed to one topic. Empty if the record does not name its table. */
   readonly table: string;
+  /** The `__table` of a flattened row. A transform may give several tables one schema, and thus one `table`. */
+  shard?: string;
   /** `put` and `tombstone` come from records that are no change events. */
   readonly operation: ChangeOperation | 'put' | 'tombstone';
   /** JSON; null if the row is deleted. */
@@ -80,7 +82,10 @@ export const isEvent = ({ operation }: Version): boolean => operation !== 'put' 
 
 /** Events and flattened rows name their tables differently, so those names cannot be compared. */
 const mayShareTable = (left: Version, right: Version): boolean =>
-  left.table === right.table || left.table === '' || right.table === '' || isEvent(left) !== isEvent(right);
+  (left.table === right.table && (left.shard ?? right.shard) === (right.shard ?? left.shard)) ||
+  left.table === '' ||
+  right.table === '' ||
+  isEvent(left) !== isEvent(right);
 
 /** Replaces the placeholders of `later` with the values of `earlier`, and notes the arrays that may have been lost. */
 export function inheritValues(later: Version, earlier: Version): void {
@@ -179,16 +184,18 @@ export function latestVersions(versions: readonly Version[]): readonly Version[]
       );
     latest = replacing(latest, replaced, { ...version, isUnordered });
   }
-  return latest.sort((left, right) => (left.table < right.table ? -1 : 1));
+  return latest.sort((left, right) =>
+    (left.table === right.table ? left.shard! < right.shard! : left.table < right.table) ? -1 : 1,
+  );
 }
 
 /** An estimate of the heap that they take. */
 export const sizeBytesOf = (id: string, versions: readonly Version[]): number =>
   versions.reduce(
-    (sum, { defaulted, keyChange, nulledArrays, row, table }) =>
+    (sum, { defaulted, keyChange, nulledArrays, row, shard = '', table }) =>
       sum +
       400 +
-      2 * (id.length + table.length + (row?.length ?? 0) + (keyChange?.length ?? 0)) +
+      2 * (id.length + table.length + shard.length + (row?.length ?? 0) + (keyChange?.length ?? 0)) +
       48 * ((defaulted?.length ?? 0) + (nulledArrays?.length ?? 0)),
     0,
   );

@@ -39,6 +39,8 @@ const MESSAGES = {
     `The last record of ${counted(count, 'row')} could not be decoded or has only changes, so only the key is shown.`,
   placeholders: () =>
     'Some values are a form of __debezium_unavailable_value: the database did not send them again, and they were not found in earlier records. REPLICA IDENTITY FULL prevents this.',
+  zeroed: () =>
+    'Where 0, false or an empty string is shown, the table may have NULL: ProtobufConverter keeps NULL only with optional.for.nullables=true.',
   unordered: (count: number) =>
     `The order of changes in different partitions is unknown for ${counted(count, 'row')}, which may be outdated or missing.`,
   shared: (count: number) =>
@@ -53,7 +55,7 @@ const MESSAGES = {
 
 const COLUMN_MESSAGES = {
   defaulted: (names: string) =>
-    `Where the default of ${names} is shown, the table may have NULL: converters replace it unless replace.null.with.default=false.`,
+    `Where the default of ${names} is shown, the table may have NULL: converters replace it unless replace.null.with.default=false, or ignore.default.for.nullables=true for Confluent's.`,
   nulledArrays: (names: string) =>
     `Where a large array in ${names} became null, the table may still have it: Debezium sends null for some unchanged arrays. REPLICA IDENTITY FULL prevents this.`,
 } as const;

@@ -24,7 +24,7 @@ const DECIMAL_BYTES_MAX = Math.ceil(DIGITS_MAX / 2.4);
 export function decode(type: AvroType, payload: Buffer, style: JsonStyle, budget: Budget): string {
   const reader = new Reader();
   reader.reset(payload);
-  const decoder = new Decoder(reader, style === 'readable', budget);
+  const decoder = new Decoder(reader, style !== 'wire', budget);
   try {
     decoder.value(type, 1);
     reader.checkEnd();

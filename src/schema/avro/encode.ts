@@ -10,7 +10,7 @@ import { type AvroType, type CollectionType, listNames, type RecordType, type Un
 import { Writer } from './writer';
 
 /** `default` is the notation of a field's default: plain unions, and logical types as their underlying type. */
-type Notation = JsonStyle | 'default';
+type Notation = 'wire' | 'readable' | 'default';
 
 /** What a thrown and caught `Mismatch` costs. */
 const STEPS_PER_ATTEMPT = 60;
@@ -19,7 +19,7 @@ const STEPS_PER_ATTEMPT = 60;
 export function encode(type: AvroType, value: JsonValue, style: JsonStyle, budget: Budget): Buffer {
   const writer = new Writer();
   try {
-    new Encoder(writer, budget).value(type, value, style, 1);
+    new Encoder(writer, budget).value(type, value, style === 'wire' ? style : 'readable', 1);
   } catch (error) {
     throw error instanceof Mismatch ? new PayloadError(error.describe()) : error;
   }

@@ -28,6 +28,7 @@ import {
   VARINT,
 } from './model';
 import { checkPayload, type Layout, layoutsOf } from './payload-check';
+import { RENAMED } from './rows';
 import { toDescriptor } from './to-descriptor';
 
 /** The only options that affect payloads: `FieldOptions.packed` and `MessageOptions.map_entry`. */
@@ -64,13 +65,14 @@ function withDependencies(root: ProtoFile): ProtoFile[] {
 
 /** The library expects the JSON names that `protoc` adds, and keeps each field in a property named after it. */
 function prepareNames(message: DescriptorProto): void {
-  const properties = new Set<string>();
-  for (const field of message.field) {
-    const property = defaultJsonName(field.name);
-    if (properties.has(property))
-      throw new Error(`two fields of ${message.name} have the JSON name ${property}`);
-    properties.add(property);
-    field.jsonName ||= property;
+  const namesakes = Map.groupBy(message.field, ({ name }) => defaultJsonName(name));
+  const properties = new Set(namesakes.keys());
+  for (const [property, fields] of namesakes) {
+    for (const field of fields) {
+      // Columns such as address1 and address_1 keep their own names.
+      field.jsonName ||= fields.length === 1 ? property : field.name;
+      if (fields.length > 1) field.name += RENAMED + field.number;
+    }
   }
   for (const [index, oneof] of message.oneofDecl.entries()) {
     while (properties.has(defaultJsonName(oneof.name))) oneof.name += index;

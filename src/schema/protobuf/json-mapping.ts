@@ -1,6 +1,6 @@
 /**
  * Adjusts the library's JSON mapping where it is not exact: 64-bit integers that are given as numbers, the digits of
- * floats, and, in the readable style, Confluent's decimals.
+ * floats, and, in the readable style, Confluent's decimals. It also converts rows.
  */
 import {
   type DescField,
@@ -15,6 +15,7 @@ import { PayloadError } from '../errors';
 import type { JsonStyle } from '../format';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue, withCommas } from '../json';
 import { shortestFloat } from './literals';
+import { columnNameOf, entriesOf, isDebeziumDecimal, isStringMap, mapOf, ROW_TIMES } from './rows';
 
 const TYPE_URL_PREFIX = 'type.googleapis.com/';
 const DECIMAL = 'confluent.type.Decimal';
@@ -34,13 +35,18 @@ interface Conversion {
   readonly registry: Registry;
   readonly budget: Budget;
   readonly isInput: boolean;
+  readonly isRow: boolean;
   readonly fieldsByKey: Map<DescMessage, ReadonlyMap<string, DescField>>;
   scalar(value: unknown, type: ScalarType): unknown;
   decimal: ((value: unknown) => unknown) | null;
 }
 
 const isMembers = (value: unknown): value is Members =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof JsonNumber);
+  typeof value === 'object' &&
+  value !== null &&
+  !Array.isArray(value) &&
+  !(value instanceof JsonNumber) &&
+  !JSON.isRawJSON(value);
 
 const mapMembers = (members: Members, convert: (value: unknown, key: string) => unknown): Members =>
   Object.fromEntries(Object.entries(members).map(([key, value]) => [key, convert(value, key)]));
@@ -66,6 +72,14 @@ function convertMessage(value: unknown, type: DescMessage, conversion: Conversio
   conversion.budget.spend(type.fields.length >> 1);
   if (WRAPPERS.has(typeName)) return conversion.scalar(value, WRAPPERS.get(typeName)!);
   if (typeName === DECIMAL && conversion.decimal !== null) return conversion.decimal(value);
+  const { isInput, isRow } = conversion;
+  const time = isRow ? ROW_TIMES.get(typeName) : undefined;
+  if (time !== undefined && isInput) return typeof value === 'string' ? time.parse(value) : value;
+  if (time !== undefined) return time.print(value) ?? value;
+  if (isRow && isDebeziumDecimal(type)) {
+    const decimal = conversion.decimal!(value);
+    return isMembers(decimal) ? { scale: decimal.scale, value: decimal.value } : decimal;
+  }
   if (!isMembers(value) || typeName === 'google.protobuf.Struct' || typeName === 'google.protobuf.Value')
     return value;
   if (typeName === 'google.protobuf.Any') {
@@ -75,12 +89,14 @@ function convertMessage(value: unknown, type: DescMessage, conversion: Conversio
     if (conversion.isInput && held !== undefined && url !== TYPE_URL_PREFIX + held.typeName)
       throw new PayloadError(`the "@type" of an Any must be ${TYPE_URL_PREFIX}${held.typeName}`);
     if (held === undefined || held.typeName === DECIMAL) return value;
+    // An Any is no column.
+    if (isRow) return convertMessage(value, type, { ...conversion, isRow: false });
     if (held !== type && !WRAPPERS.has(held.typeName)) return convertMessage(value, held, conversion);
     return mapMembers(value, (member, key) =>
       key === 'value' ? convertMessage(member, held, conversion) : member,
     );
   }
-  return mapMembers(value, (member, key) => {
+  const members = mapMembers(value, (member, key) => {
     const field = key.startsWith('[')
       ? conversion.registry.getExtension(key.slice(1, -1))
       : fieldOf(type, key, conversion);
@@ -92,10 +108,26 @@ function convertMessage(value: unknown, type: DescMessage, conversion: Conversio
       if (field.message !== undefined) return convertMessage(item, field.message, conversion);
       return field.scalar === undefined ? item : conversion.scalar(item, field.scalar);
     };
+    if (isRow && field.fieldKind === 'list' && isStringMap(field.message)) {
+      if (!isInput) return mapOf((member as unknown[]).map(convert));
+      if (isMembers(member)) return entriesOf(member).map(convert);
+    }
     if (field.fieldKind === 'list') return Array.isArray(member) ? member.map(convert) : member;
     if (field.fieldKind === 'map') return isMembers(member) ? mapMembers(member, convert) : member;
     return convert(member);
   });
+  return isRow && !isInput ? asColumns(members, type, conversion.budget) : members;
+}
+
+/** A field that is not set is null, except in a oneof. */
+function asColumns(members: Members, { fields }: DescMessage, budget: Budget): Members {
+  const rest = new Map(Object.entries(members));
+  const columns = fields.flatMap((field) => {
+    budget.spend(2 + (field.name.length >> 3));
+    const value = rest.get(field.jsonName) ?? null;
+    return rest.delete(field.jsonName) || field.oneof === undefined ? [[columnNameOf(field), value]] : [];
+  });
+  return Object.fromEntries([...columns, ...rest]);
 }
 
 /** The digits and scale of a number in JSON's syntax. */
@@ -177,12 +209,13 @@ export function toLibraryJson(
     registry,
     budget,
     isInput: true,
+    isRow: style === 'row',
     fieldsByKey: new Map(),
     scalar(item, scalar) {
       const text = item instanceof JsonNumber ? item.text : item;
       return LONGS.has(scalar) && typeof text === 'string' ? integerText(text) : item;
     },
-    decimal: style === 'readable' ? decimalFromText : null,
+    decimal: style === 'wire' ? null : decimalFromText,
   });
   return withDoubles(converted) as LibraryJson;
 }
@@ -194,14 +227,20 @@ export function printLibraryJson(
   style: JsonStyle,
   budget: Budget,
 ): string {
+  const isRow = style === 'row';
+  const asNumber = (text: unknown): unknown =>
+    isRow && typeof text === 'string' ? JSON.rawJSON(text) : text;
   const converted = convertMessage(value, type, {
     registry,
     budget,
     isInput: false,
+    isRow,
     fieldsByKey: new Map(),
-    scalar: (item, scalar) =>
-      scalar === FLOAT && typeof item === 'number' ? shortestFloat(Math.fround(item)) : item,
-    decimal: style === 'readable' ? decimalToText : null,
+    scalar(item, scalar) {
+      if (LONGS.has(scalar)) return asNumber(item);
+      return scalar === FLOAT && typeof item === 'number' ? shortestFloat(Math.fround(item)) : item;
+    },
+    decimal: style === 'wire' ? null : (item) => asNumber(decimalToText(item)),
   });
   budget.checkTextLength(printedLengthOf(converted, budget.textLengthMax));
   return hasNegativeZero(converted) ? printWithSigns(converted) : JSON.stringify(converted);

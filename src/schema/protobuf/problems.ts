@@ -7,6 +7,7 @@ export type Tolerance =
   | 'missing import'
   | 'name outside the imports'
   | 'nested comment'
+  | 'shared JSON name'
   | 'unknown option'
   | 'unquoted bytes';
 

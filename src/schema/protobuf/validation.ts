@@ -79,16 +79,15 @@ function checkReserved(
   }
 }
 
-function checkJsonNames(message: Message, isProto3: boolean): void {
+function checkJsonNames(message: Message, isProto3: boolean, problems: Problems): void {
   if (optionWord(message.options, 'deprecated_legacy_json_field_conflicts') === 'true') return;
   const byDefault = ({ name }: Field): string => defaultJsonName(name);
   const actual = (field: Field): string => field.jsonName ?? byDefault(field);
   const isCustom = (field: Field): boolean => actual(field) !== byDefault(field);
-  const conflict = (field: Field, earlier: Field): void =>
-    check(false, field, `has the same JSON name as ${earlier.name}`);
-  if (isProto3) findCollisions(message.fields, byDefault, conflict);
+  if (isProto3) findCollisions(message.fields, byDefault, () => problems.tolerated.add('shared JSON name'));
   findCollisions(message.fields, actual, (field, earlier) => {
-    if (isProto3 || (isCustom(field) && isCustom(earlier))) conflict(field, earlier);
+    const customCount = [field, earlier].filter(isCustom).length;
+    check(customCount < (isProto3 ? 1 : 2), field, `has the same JSON name as ${earlier.name}`);
   });
   for (const field of message.fields)
     check(!/^\[.*\]$/s.test(actual(field)), field, 'has a JSON name in brackets, which only extensions have');
@@ -126,7 +125,7 @@ function checkMapEntry(entry: Message): void {
   );
 }
 
-function checkMessage(message: Message, isProto3: boolean): void {
+function checkMessage(message: Message, isProto3: boolean, problems: Problems): void {
   const extensionRanges = extensionRangesOf(message);
   const ranges = extensionRanges.concat(reservedRanges(message.reserved));
   check(
@@ -167,7 +166,7 @@ function checkMessage(message: Message, isProto3: boolean): void {
     check(findRange(field.number) === undefined, field, 'has a number in an extension range');
   const used = new Set(message.fields.map(({ oneof }) => oneof));
   for (const oneof of message.oneofs) check(used.has(oneof), oneof, 'is a oneof without fields');
-  checkJsonNames(message, isProto3);
+  checkJsonNames(message, isProto3, problems);
   if (isMapEntry(message)) checkMapEntry(message);
 }
 
@@ -348,7 +347,7 @@ export function validate({ file, definitions, problems }: LinkedFile, budget: Bu
   budget.spend(STEPS_PER_DEFINITION * definitions.length);
   checkFile(file, problems);
   for (const definition of definitions) {
-    if (definition.kind === 'message') checkMessage(definition, file.syntax === 'proto3');
+    if (definition.kind === 'message') checkMessage(definition, file.syntax === 'proto3', problems);
     else if (definition.kind === 'enum') checkEnum(definition);
     else if (definition.kind === 'field') {
       budget.spend(definition.type?.options.length ?? 0);

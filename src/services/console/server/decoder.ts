@@ -1,12 +1,17 @@
 /** Turns stored records into what the page shows, with the schemas that the user may read. */
 import { producerIdOf } from '../../../../protocol/batch';
-import { type ConnectSchema, connectSchemaOf } from '../../../client/cdc/connect-schema';
+import {
+  type ConnectSchema,
+  connectSchemaOf,
+  fromProtobuf,
+  isDebeziumMessage,
+} from '../../../client/cdc/connect-schema';
 import { ConnectJson, mayBeEnvelope } from '../../../client/cdc/logical-values';
 import { coordinatorJson, isCoordinatorTopic } from '../../../client/consume/coordinator-json';
 import { decodeFrames } from '../../../client/registry/framed-records';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Budget, INLINE_STEPS } from '../../../schema/budget';
-import type { MessageSelector, PayloadCodec } from '../../../schema/format';
+import type { JsonStyle, MessageSelector, PayloadCodec } from '../../../schema/format';
 import { framingOf } from '../../../schema/frame-writer';
 import { contentOf, type Frame, readFrames, type SchemaName, type Side } from '../../../schema/framing';
 import type { RestSchema, RestSchemas } from '../../rest/context';
@@ -87,10 +92,14 @@ export class Decoder {
   readonly #connect = new ConnectJson(PARSED_VALUES_MAX);
   readonly #decodings: Record<Side, Decoding> = { key: 'auto', value: 'auto' };
 
-  /** @param input  May choose a decoding for keys or values. */
+  /**
+   * @param input    May choose a decoding for keys or values.
+   * @param isTable  Decodes every Protobuf message as a row, and not only Debezium's.
+   */
   constructor(
     private readonly context: SchemaContext,
     input?: Input,
+    private readonly isTable = false,
   ) {
     for (const side of ['key', 'value'] as const)
       this.#decodings[side] = input?.choice(`${side}As`, DECODINGS) ?? 'auto';
@@ -181,20 +190,34 @@ export class Decoder {
     const { type } = schema.parsed;
     const { message, payload } = contentOf(bytes, frame, type);
     const codec = codecOf(schema, message);
-    const budget = new Budget(PAYLOAD_STEPS, 'decoding', this.context.memory.textLengthMax);
-    budget.checkTextLength(payload.length);
-    const text = codec.decode(payload, 'readable', budget);
-    budget.checkTextLength(text.length);
-    if (!this.#connectSchemas.has(schema)) this.#connectSchemas.set(schema, connectSchemaIn(schema));
-    const [json, connectSchema] = [Buffer.from(text), this.#connectSchemas.get(schema)];
+    const decodeAs = (style: JsonStyle): Buffer => {
+      const budget = new Budget(PAYLOAD_STEPS, 'decoding', this.context.memory.textLengthMax);
+      budget.checkTextLength(payload.length);
+      const text = codec.decode(payload, style, budget);
+      budget.checkTextLength(text.length);
+      return Buffer.from(text);
+    };
+    const isProtobuf = type === 'PROTOBUF';
+    const json = decodeAs(this.isTable ? 'row' : 'readable');
     const decoded = {
       bytes: json,
       format: formats[type],
       schemaId: schema.id,
       framing: framingOf(bytes, frame, type, codec),
-      ...(type === 'PROTOBUF' ? { message: codec.recordName! } : {}),
+      ...(isProtobuf ? { message: codec.recordName! } : {}),
     };
-    if (connectSchema === undefined) return decoded;
+    if (isProtobuf && !this.isTable)
+      return isDebeziumMessage(codec.recordName!)
+        ? { ...decoded, bytes: decodeAs('row'), source: json }
+        : decoded;
+    if (!this.#connectSchemas.has(schema))
+      this.#connectSchemas.set(
+        schema,
+        isProtobuf ? fromProtobuf(schema.parsed.source.text) : connectSchemaIn(schema),
+      );
+    const known = this.#connectSchemas.get(schema);
+    if (known === undefined) return decoded;
+    const connectSchema = isProtobuf ? { ...known, name: codec.recordName! } : known;
     const readable = json.length > PARSED_SIZE_BYTES_MAX ? null : this.#connect.convert(json, connectSchema);
     return readable === null
       ? { ...decoded, problem: UNCONVERTED }

@@ -1,4 +1,5 @@
 /** Encodes the JSON keys and values that the user has typed, with decimals and dates as the console shows them. */
+import { isDebeziumMessage } from '../../../client/cdc/connect-schema';
 import { storedJson } from '../../../client/cdc/stored-values';
 import type { ProducedRecord } from '../../../client/produce/producer';
 import { Budget } from '../../../schema/budget';
@@ -49,7 +50,7 @@ export async function encode(
   const codec = codecOf(schema, indexes);
   const [typed, connect] = [parseJson(record[side]!, budget), connectSchemaIn(schema)];
   const json = connect ? parseJson(storedJson(record[side]!, connect, PARSED_VALUES_MAX), budget) : typed;
-  const payload = codec.encode(json, 'readable', budget);
+  const payload = codec.encode(json, isDebeziumMessage(codec.recordName ?? '') ? 'row' : 'readable', budget);
   const writer = {
     id,
     guid,

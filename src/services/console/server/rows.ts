@@ -148,7 +148,7 @@ export async function* readRows(input: Input, context: Context): AsyncGenerator<
   const { config, metadata } = context.broker.services;
   const [topic, query] = [input.name('topic'), input.has('key') ? input.text('key') : ''];
   if (query.length > QUERY_LENGTH_MAX) throw invalid(`key: expected at most ${QUERY_LENGTH_MAX} characters`);
-  const reader = new TopicReader(context, new Decoder(context, input));
+  const reader = new TopicReader(context, new Decoder(context, input, true));
   let after = input.has('cursor') ? input.text('cursor') : null;
   const problems: string[] = [];
   const logs = await selectedLogs(input, context, problems);

@@ -200,7 +200,7 @@ describe('parsing', () => {
     [proto3('message M { int32 a = 1; int32 b = 1; }'), 'M.b has the number 1, which a has too'],
     [proto3('message M { reserved 1 to 3; int32 a = 2; }'), 'M.a has the reserved number 2'],
     [proto3('message M { map<float, int32> a = 1; }'), 'is the key of a map'],
-    [proto3('message M { int32 a_b = 1; int32 aB = 2; }'), 'has the same JSON name'],
+    [proto3('message M { int32 a_b = 1; int32 c = 2 [json_name = "aB"]; }'), 'has the same JSON name'],
     [proto3('enum E { A = 1; }'), 'its first value must be 0'],
     [proto3('enum E { A = 0; } enum F { A = 0; }'), 'A is defined twice'],
     [proto3('option deprecated = 5;'), 'deprecated must be of type bool'],
@@ -215,6 +215,7 @@ describe('parsing', () => {
       'import "validate.proto"; message M { int32 a = 1 [(validate.rules).int32.gt = 0]; }',
       ['missing import', 'custom option'],
     ],
+    ['message M { string address1 = 1; string address_1 = 2; }', ['shared JSON name']],
     ['message M { google.type.Money price = 1; }', ['name outside the imports']],
   ])('%j is accepted, as in Confluent', (body, tolerated) => {
     expect([...parse(proto3(body)).linked.problems.tolerated]).toEqual(tolerated);
@@ -475,6 +476,57 @@ describe('payloads', () => {
     const payload = zeros.encode(parseJson(json, budget()), 'wire', budget());
     expect(payload).toEqual(hex('09 0000000000000080 1208 00000000 00000080'));
     expect(zeros.decode(payload, 'wire', budget())).toBe(json);
+  });
+
+  test.each(['wire', 'row'] as const)(
+    'fields with one JSON name keep their own names in the style %s',
+    (style) => {
+      const both = parse(proto3('message M { string address_1 = 1; string address1 = 2; }')).codec(
+        [0],
+        budget(),
+      );
+      const [json, payload] = ['{"address_1":"a","address1":"b"}', hex('0a0161 120162')];
+      expect(both.decode(payload, style, budget())).toBe(json);
+      expect(both.encode(parseJson(json, budget()), style, budget())).toEqual(payload);
+    },
+  );
+
+  describe('as a row', () => {
+    const column = (type: string) =>
+      parse(
+        proto3(`message M { ${type} __a_b = 1; message VariableScaleDecimal { int32 scale = 1; bytes value = 2; }
+        message TagsEntry { string key = 1; int64 value = 2; } }`),
+      ).codec([0], budget());
+    const bytesOf = (type: string, json: string, style: JsonStyle) =>
+      column(type).encode(parseJson(`{"__a_b":${json}}`, budget()), style, budget());
+
+    test.each([
+      ['int64', '"-9007199254740993"', '-9007199254740993'],
+      ['repeated uint64', '["1"]', '[1]'],
+      ['optional string', 'null', 'null'],
+      ['optional double', '-0.0', '-0.0'],
+      ['google.protobuf.Int64Value', '"0"', '0'],
+      ['google.protobuf.StringValue', 'null', 'null'],
+      ['confluent.type.Decimal', '"-12.50"', '-12.50'],
+      ['VariableScaleDecimal', '{"scale":1,"value":"fQ=="}', '12.5'],
+      ['google.type.Date', '{"year":815,"month":2,"day":3}', '"0815-02-03"'],
+      ['google.type.Date', '{"year":10000}', '{"year":10000,"month":0,"day":0}'],
+      ['google.type.TimeOfDay', '{"hours":1}', '"01:00:00"'],
+      ['google.type.TimeOfDay', '{"seconds":10,"nanos":120000000}', '"00:00:10.120"'],
+      ['google.protobuf.Timestamp', '"1969-01-02T03:04:05.600Z"', '"1969-01-02T03:04:05.600"'],
+      ['repeated TagsEntry', '[{"key":"k","value":"1"}]', '{"k":1}'],
+    ])('the %s %s is %s, and can be encoded again', (type, readable, row) => {
+      const payload = bytesOf(type, readable, 'readable');
+      expect(column(type).decode(payload, 'row', budget())).toBe(`{"__a_b":${row}}`);
+      expect(bytesOf(type, row, 'row')).toEqual(payload);
+    });
+
+    test.each([
+      ['google.type.Date', '"2026-02-30"'],
+      ['google.type.TimeOfDay', '"12:60:00"'],
+    ])('the %s %s cannot be encoded', (type, json) => {
+      expect(() => bytesOf(type, json, 'row')).toThrow(PayloadError);
+    });
   });
 
   test('a missing required field is named', () => {

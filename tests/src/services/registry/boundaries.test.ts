@@ -45,7 +45,7 @@ const json = (schema: unknown) => ({ schemaType: 'JSON', schema: JSON.stringify(
 const reserving = (list: string) => ({ metadata: { properties: { 'confluent:reserved': list } } });
 const reference = (subject: string, version = 1, name = 'R') => ({ name, subject, version });
 /** It cannot be registered, but another registry may have stored it. */
-const LAX = protobuf('message A { string a_1 = 1; string a1 = 2; }');
+const LAX = protobuf('message A { reserved 2; string a = 1; string b = 2; }');
 
 describe('compatibility', () => {
   function check(settings: object, previous: object[], input: SchemaInput): Promise<string[]> {

@@ -97,7 +97,7 @@ describe('a .proto file with comments', () => {
 });
 
 test.each<[SchemaType, string, boolean]>([
-  ['PROTOBUF', 'syntax = "proto3"; message A { string address_1 = 1; string address1 = 2; }', true],
+  ['PROTOBUF', 'syntax = "proto3"; message A { string a = 1; string b = 2 [json_name = "a"]; }', true],
   ['PROTOBUF', 'syntax = "proto3"; enum A { UNKNOWN = 0; } enum B { UNKNOWN = 0; }', true],
   ['JSON', String.raw`{"pattern":"\\X"}`, true],
   ['PROTOBUF', 'message {', false],
