@@ -1,7 +1,7 @@
 /** Guesses which setting an unknown key stands for, strictly enough that a start may fail because of the guess. */
 import { differences, nearest } from '../text/suggest';
 import { baseKeyOfListenerKey } from './listener-keys';
-import { isRetentionKey } from './retention-settings';
+import { isRetentionKey, lossWarning, mayKeepMore } from './retention-settings';
 import { isForeignKey } from './served-keys';
 import { type Correction, corrected, didYouMean, withoutUnit } from './setting-units';
 
@@ -84,3 +84,13 @@ function keyLike(name: string, keys: readonly string[]): string | undefined {
 /** @param effect  What holds because the key is ignored. */
 export const misspellingError = ({ meant, written }: MisspelledKey, effect: string): string =>
   `${written} is not a setting, so ${effect}. Rename it to ${meant}, or remove it if that is intended.`;
+
+/** The errors for keys without which the broker would delete data that they keep. @param settings  Parsed, without defaults. */
+export const misspelledRetention = (keys: readonly MisspelledKey[], settings: ReadonlyMap<string, string>) =>
+  keys.flatMap(({ correction: { candidates, key, value }, meant, text, written }) => {
+    if (!isRetentionKey(meant) || text === '' || !mayKeepMore(meant, value, settings)) return [];
+    // Another line for the same setting could overrule the new one.
+    const rivals = value === null ? [] : candidates.filter((one) => settings.has(one));
+    const line = value === null ? `${candidates.join(' or ')} (converted to its unit)` : `${key}=${value}`;
+    return `${written} is not a setting, so the broker might delete data that it should keep. Replace ${['it', ...rivals].join(' and ')} with ${line} or remove it, which changes nothing.${lossWarning(key, value)}`;
+  });

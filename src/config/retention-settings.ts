@@ -84,3 +84,26 @@ export function keepingMore(key: string, one: string, other: string): string {
     integerValue(text) < 0 ? Number.POSITIVE_INFINITY : integerValue(text);
   return limitOf(other) > limitOf(one) ? other : one;
 }
+
+const keepingAll = (key: string): string => (key === CLEANUP_POLICY ? '' : key === CLEANER ? 'false' : '-1');
+
+/** Whether the line `name=value` keeps data that `settings` delete. An unknown or invalid value may mean any other. */
+export function mayKeepMore(name: string, value: string | null, settings: Settings): boolean {
+  const form = [CLEANUP_POLICY, CLEANER].includes(name)
+    ? /^(?:true|false|delete|compact|[\s,])+$/
+    : /^-?\d+$/;
+  const [line] = retentionIn(new Map([[name, form.test(value ?? '') ? value! : keepingAll(name)]]));
+  const [[key, wanted], current] = [line!, new Map([...retentionDefaults, ...retentionIn(settings)])];
+  // Without a limit, the policy `delete` deletes nothing.
+  const hasLimit = [RETENTION_TIME, 'log.retention.bytes'].some((limit) => Number(current.get(limit)) >= 0);
+  const applied = hasLimit ? current.get(key)! : current.get(key)!.replace('delete', '');
+  return keepingMore(key, applied, wanted) !== applied;
+}
+
+/** Follows advice to write a broker's or topic's setting. It ignores the current value, because a written one also ends holds. */
+export function lossWarning(key: string, value: string | null): string {
+  if (![key, `log.${key}`].some(isRetentionKey) || value?.trim() === keepingAll(key)) return '';
+  return /compact|true/i.test(value ?? '')
+    ? ` (Setting ${key} can begin compaction, which deletes all but the last record of each key, and rejects records without a key.)`
+    : ` (Setting ${key} can shorten the retention, which deletes data that has been kept so far.)`;
+}

@@ -1,5 +1,6 @@
 /** Converts the value of a mistaken key to the unit of a real one, so that a suggestion keeps its meaning. */
 import { differences } from '../text/suggest';
+import { lossWarning } from './retention-settings';
 
 const DAY_MS = 86_400_000;
 
@@ -69,6 +70,7 @@ export function corrected(name: string, text: string, guess: string, keys: Itera
 
 /** The end of a message about an unknown key, such as `did you mean log.roll.hours=48?` */
 export function didYouMean(text: string, { candidates, key, value }: Correction): string {
-  if (value === null) return `did you mean ${candidates.join(' or ')}, with the value converted to its unit?`;
-  return `did you mean ${key}${value === text ? '' : `=${value}`}?`;
+  const line = value === text ? key : `${key}=${value}`;
+  const meant = value === null ? `${candidates.join(' or ')}, with the value converted to its unit` : line;
+  return `did you mean ${meant}?${lossWarning(key, value)}`;
 }

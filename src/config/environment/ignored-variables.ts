@@ -1,9 +1,8 @@
 /** Says why a variable that names a real setting has no effect, or one that the user may not expect. */
 import { brokerKeys } from '../broker-config';
 import { baseKeyOfListenerKey } from '../listener-keys';
+import { lossWarning, CLEANUP_POLICY as POLICY } from '../retention-settings';
 import { type ContainerSources, type ImageSettings, settingOf, variableFor } from './variables';
-
-const POLICY = 'log.cleanup.policy';
 
 /** @param prefix  That of the variables which the image reads. */
 export function ignoredVariables(
@@ -18,7 +17,7 @@ export function ignoredVariables(
     if (setting === null || variable === variableFor(prefix, setting)) return true;
     warnings.push(
       `${variable} is ignored, as in the ${imageName} image, whose conventions these variables follow. ` +
-        `To apply it, rename it to ${variableFor(prefix, setting)}`,
+        `To apply it, rename it to ${variableFor(prefix, setting)}${lossWarning(setting, variables.get(variable)!)}`,
     );
     return false;
   });

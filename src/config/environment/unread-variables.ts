@@ -1,5 +1,6 @@
 /** Finds the variables that name a setting, but that this way of starting a broker does not read. */
 import { type BrokerConfig, brokerKeys } from '../broker-config';
+import { lossWarning } from '../retention-settings';
 import { realSettingOf } from './ignored-variables';
 import { isLeftAlone, settingOf, variableFor } from './variables';
 
@@ -21,13 +22,15 @@ export function unreadVariables(
     if (setting === null || value.trim() === '' || isLeftAlone(variable, value)) return [];
     // A start script or a config provider may have passed it on.
     const isProvided = [...unresolved.values()].some((text) => text.includes(`:${variable}}`));
-    return isProvided || effective(setting)?.trim() === value.trim() ? [] : [{ setting, variable }];
+    const loss = lossWarning(setting, value);
+    return isProvided || effective(setting)?.trim() === value.trim() ? [] : [{ loss, setting, variable }];
   });
   if (remedy === null)
     return unread.map(
-      ({ setting, variable }) =>
-        `${variable} is not read by a broker. To apply it, rename it to ${variableFor('KAFKA_', setting)}`,
+      ({ loss, setting, variable }) =>
+        `${variable} is not read by a broker. To apply it, rename it to ${variableFor('KAFKA_', setting)}${loss}`,
     );
-  const names = unread.map(({ setting, variable }) => `${variable} (${setting})`);
-  return names.length === 0 ? [] : [`Ignoring variables that name settings: ${names.join(', ')}. ${remedy}`];
+  const names = unread.map(({ setting, variable }) => `${variable} (${setting})`).join(', ');
+  const losses = unread.map(({ loss }) => loss).join('');
+  return names === '' ? [] : [`Ignoring variables that name settings: ${names}. ${remedy}${losses}`];
 }

@@ -38,7 +38,9 @@ function load(lines: Lines): { config: BrokerConfig | null; messages: string[] }
 function corrected(lines: Lines, name: string): Lines | null {
   const advice = load(lines).messages.find((message) => message.includes(name)) ?? '';
   const [, others = '', key, value = lines[name]!] =
-    /(?:Replace it((?: and \S+)*) with|did you mean) ([\w.]+)(?:=([^\s?]*))?\??$/.exec(advice) ?? [];
+    /(?:Replace it((?: and \S+)*) with|did you mean) ([\w.]+)(?:=([^\s?]*))?(?:\?| or remove it)/.exec(
+      advice,
+    ) ?? [];
   return key === undefined ? null : { ...without(lines, name, ...others.split(' and ')), [key]: value };
 }
 
