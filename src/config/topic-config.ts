@@ -15,7 +15,7 @@ import {
   storedValue,
 } from './keys';
 import { MIRROR_NAME } from './mirror-config';
-import { isHold, KEPT, retentionIn } from './retention-settings';
+import { isHold, KEPT, keepingMore, retentionIn } from './retention-settings';
 import { checkSchemaValidation, type PartValidation, resolveSchemaValidation } from './schema-validation';
 import { removedTopicKeys, type TopicKey, topicKeyByName, topicKeys } from './topic-keys';
 
@@ -62,14 +62,14 @@ export interface TopicConfig {
 }
 
 /** Applications also write "for ever" as a huge time, as Debezium does. */
-const CENTURY_MS = 100 * 365 * 86_400_000;
+export const isUnlimited = (ms: number): boolean => ms < 0 || ms >= 100 * 365 * 86_400_000;
 
 const topicKeyOf = (name: string, broker: BrokerConfig): TopicKey | undefined =>
   keyInRelease(topicKeyByName.get(name), broker.value('as.version'));
 
-/** The value that the topic itself gives a setting. A hold gives way to a value that is written for the broker. */
+/** The value that the topic itself gives a setting. A hold gives way to a value that is written for the broker, except in a mirror. */
 export function ownValue(name: string, overrides: ReadonlyMap<string, string>, broker: BrokerConfig) {
-  if (!isHold(name, overrides.get(name))) return overrides.get(name);
+  if (!isHold(name, overrides.get(name)) || overrides.has(MIRROR_NAME)) return overrides.get(name);
   const [{ dynamic, settings }, key] = [broker, `log.${name}`];
   const isInFile = retentionIn(settings).has(key) && !dynamic.kept?.has(key);
   return isInFile || dynamic.broker.has(key) || dynamic.cluster.has(key) ? undefined : overrides.get(name);
@@ -77,6 +77,23 @@ export function ownValue(name: string, overrides: ReadonlyMap<string, string>, b
 
 export const compacts = (broker: BrokerConfig, overrides = NOTHING_SET): boolean =>
   effectiveValue(topicKeyByName.get('cleanup.policy')!, overrides, broker).includes('compact');
+
+/** The value in the source of a setting that decides which records a mirrored topic keeps; null for other settings. */
+export function sourceValue(name: string, copied: ReadonlyMap<string, string>): string | null {
+  const key = /^(?:cleanup\.policy|retention\.\w+)$/.test(name) ? topicKeyByName.get(name) : undefined;
+  return key === undefined ? null : shownValue(key, copied.get(name) ?? key.defaultValue!);
+}
+
+/** The settings, as `key=value`, without which a mirrored topic would keep less than its source after the promotion. */
+export function neededSettings(copied: ReadonlyMap<string, string>, broker: BrokerConfig): string[] {
+  const promoted = new Map([...copied].filter(([name]) => name !== MIRROR_NAME));
+  const expires = sourceValue('cleanup.policy', copied)!.includes('delete');
+  return ['cleanup.policy', ...(expires ? ['retention.ms', 'retention.bytes'] : [])].flatMap((name) => {
+    const ours = effectiveValue(topicKeyByName.get(name)!, promoted, broker);
+    const theirs = sourceValue(name, copied)!;
+    return keepingMore(`log.${name}`, ours, theirs) === ours ? [] : `${name}=${theirs}`;
+  });
+}
 
 function effectiveValue(key: TopicKey, overrides: ReadonlyMap<string, string>, broker: BrokerConfig): string {
   const value = ownValue(key.name, overrides, broker) ?? inheritedValue(key, broker);
@@ -138,7 +155,7 @@ export function resolveTopicConfig(
   return {
     cleanupPolicies: { delete: policies.includes('delete'), compact: policies.includes('compact') },
     retentionMs,
-    unlimitedRetention: retentionMs < 0 || retentionMs >= CENTURY_MS ? retentionOrigin : null,
+    unlimitedRetention: isUnlimited(retentionMs) ? retentionOrigin : null,
     retentionBytes: integer('retention.bytes'),
     segmentSizeBytes: integer(isSet('internal.segment.bytes') ? 'internal.segment.bytes' : 'segment.bytes'),
     segmentMs: integer('segment.ms'),

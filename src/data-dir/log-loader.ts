@@ -42,6 +42,8 @@ export interface LoadedLog {
   readonly startOffset: number;
   /** Producers that have been idle since this time are forgotten. */
   readonly producerCutoffMs: number;
+  /** Retention deletes whole segments, so they must end where a broker would have ended them. */
+  readonly limits?: LogConfig | undefined;
 }
 
 export class LogLoader {
@@ -84,6 +86,8 @@ export class LogLoader {
    */
   async add(batches: Buffer, startsSegment = false): Promise<void> {
     if (startsSegment) for (const rebuild of this.#rebuilds) rebuild.roll();
+    const { segmentAgeMsMax } = this.#log.limits ?? LOG_CONFIG;
+    let firstTimestamp = -1;
     for (let at = 0; at < batches.length; at += sizeBytesOf(batches, at)) {
       const nextOffset = nextOffsetOf(batches, at);
       if (nextOffset <= this.#log.startOffset) continue;
@@ -91,6 +95,10 @@ export class LogLoader {
       const term = Math.max(leaderEpochOf(batches, at), this.#term, 1);
       setLeaderEpoch(batches, at, term);
       const bytes = batches.subarray(at, at + sizeBytesOf(batches, at));
+      // The store begins a segment only between two writes.
+      const isLate = firstTimestamp >= 0 && maxTimestampOf(bytes, 0) - firstTimestamp > segmentAgeMsMax;
+      if (isLate) await this.#write();
+      if (isLate || firstTimestamp < 0) firstTimestamp = maxTimestampOf(bytes, 0);
       this.#push(EntryKind.batch, term, baseOffset, nextOffset, bytes);
       const info = infoOf(batches, at);
       if (info === null) continue;
@@ -174,10 +182,10 @@ export class LogLoader {
   }
 
   #begin(firstOffset: number): void {
-    const { key, startOffset, stores } = this.#log;
+    const { key, limits = LOG_CONFIG, startOffset, stores } = this.#log;
     const offset = Math.min(startOffset, firstOffset);
     this.#rebuilds = stores.map((store) =>
-      store.create(key, LOG_CONFIG).rebuild({ index: 1, offset, previousTerm: 0 }),
+      store.create(key, limits).rebuild({ index: 1, offset, previousTerm: 0 }),
     );
     this.#push(EntryKind.membership, 0, offset, offset, Buffer.from(encodeMembership(this.#membership)));
   }

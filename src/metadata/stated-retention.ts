@@ -2,7 +2,7 @@
  * The retention settings that each node last had in its configuration, so that a forgotten setting deletes nothing. They
  * are the settings of a broker resource whose name is no node id, which no request reaches.
  */
-import type { LogStore } from '../../storage';
+import type { LogConfig, LogKey, LogStore } from '../../storage';
 import { ResourceType } from '../config/config-entry';
 import { listElements } from '../config/keys';
 import { MIRROR_NAME } from '../config/mirror-config';
@@ -21,7 +21,7 @@ import { configsOf } from './image';
 import type { MetadataRecord } from './records';
 import { markedName } from './strays';
 import { isInternalTopicName } from './topic-names';
-import type { MetadataImage } from './types';
+import type { MetadataImage, TopicImage } from './types';
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -36,6 +36,10 @@ const PREFIX = 'retention-';
 /** Marks a node that has made a statement. It is a real key, because a backup omits unknown ones as possible secrets. */
 const KNOWN = 'node.id';
 const HOURS = 'log.retention.hours';
+/** They decide which records expire together, which a restore must know. */
+const SEGMENT_KEYS: readonly string[] = ['log.roll.ms', 'log.roll.hours', 'log.segment.bytes'];
+
+const brokerConfigs = (image: MetadataImage, name: string) => configsOf(image, ResourceType.broker, name);
 
 /** A broker with the default retention has such a segment only if it was down for more than a day. */
 export const isLongOverdue = (largestTimestamp: number, nowMs: number): boolean =>
@@ -47,8 +51,9 @@ export function retentionStatement(settings: Settings, store: LogStore, nowMs: n
     const first = segments.find(({ nextOffset }) => nextOffset > startOffset);
     return isLongOverdue(first?.maxTimestamp ?? -1, nowMs) && markedName(hardState) === null;
   });
+  const stated = [...settings].filter(([key]) => isRetentionKey(key) || SEGMENT_KEYS.includes(key));
   return {
-    settings: Object.fromEntries([...settings].filter(([key]) => isRetentionKey(key))),
+    settings: Object.fromEntries(stated),
     overdueTopicIds: [...new Set(overdue.map(({ key }) => key.topicId))],
   };
 }
@@ -64,11 +69,7 @@ export const statementRecord = (nodeId: number, name: string, value: string | nu
   value,
 });
 
-/** Node -1 stands for the Kafka cluster from which the data was imported. */
-export const importStatement = (hours: number): MetadataRecord =>
-  statementRecord(-1, RETENTION_TIME, String(Math.max(-1, hours * 3_600_000)));
-
-/** By node id. */
+/** By node id. An import of release 0.9.0 stored Kafka's retention as that of node -1. */
 function storedStatements({ resources }: MetadataImage): Map<number, Settings> {
   const statements = new Map<number, Settings>();
   for (const { configs, name, type } of resources.values())
@@ -96,7 +97,7 @@ const keepsMoreThanDefault = ([key, value]: readonly [string, string]): boolean 
 
 /** The values that a registered node uses instead of the defaults. @param settings  Its configuration. */
 export function keptRetention(image: MetadataImage, nodeId: number, settings: Settings): Settings {
-  const stated = statedBy(configsOf(image, ResourceType.broker, PREFIX + nodeId), settings);
+  const stated = statedBy(brokerConfigs(image, PREFIX + nodeId), settings);
   const values = longest([retentionDefaults, ...storedStatements(image).values()]);
   return new Map([...values].filter((one) => !stated.has(one[0]) && keepsMoreThanDefault(one)));
 }
@@ -110,9 +111,10 @@ export function statementRecords(
   const statements = storedStatements(image);
   const own = statements.get(nodeId) ?? new Map<string, string>();
   const stated = statedBy(own, new Map(Object.entries(settings)));
-  const records = [...stated, [KNOWN, String(nodeId)] as const]
+  const ofSegments = SEGMENT_KEYS.map((key) => [key, settings[key]] as const);
+  const records = [...stated, ...ofSegments, [KNOWN, String(nodeId)] as const]
     .filter(([key, value]) => own.get(key) !== value)
-    .map(([key, value]) => statementRecord(nodeId, key, value));
+    .map(([key, value]) => statementRecord(nodeId, key, value ?? null));
   if (own.has(HOURS) && stated.has(RETENTION_TIME)) records.push(statementRecord(nodeId, HOURS, null));
   let hasLostPolicy = false;
   for (const [id, values] of statements) {
@@ -125,23 +127,25 @@ export function statementRecords(
       hasLostPolicy ||= isLost && keepsMoreThanDefault([key, value]);
     }
   }
-  const dynamic = ['', String(nodeId)].flatMap((name) => [...configsOf(image, ResourceType.broker, name)]);
+  const dynamic = ['', String(nodeId)].flatMap((name) => [...brokerConfigs(image, name)]);
   const known = new Map([...longest(statements.values()), ...stated, ...dynamic]);
   const overdue = new Set(own.has(KNOWN) ? [] : overdueTopicIds);
+  const isStated = (name: string): boolean => stated.has(`log.${name}`) && !isControllerOnly;
   for (const topic of image.topicsById.values())
     for (const [name, text] of Object.entries(HOLDS)) {
       const needsHold =
         name === 'cleanup.policy' ? hasLostPolicy : overdue.has(topic.id) && expiresByDefault(topic, known);
       const record = { kind: 'topic-config', topicName: topic.name, name } as const;
       if (needsHold && !topic.configs.has(name)) records.push({ ...record, value: text });
-      else if (topic.configs.get(name) === text && stated.has(`log.${name}`) && !isControllerOnly)
+      // A mirror's hold shows what its source keeps.
+      else if (topic.configs.get(name) === text && isStated(name) && !topic.configs.has(MIRROR_NAME))
         records.push({ ...record, value: null });
     }
   return records;
 }
 
 /** Whether the topic's records expire after the default time, which the user has not stated. @param ofBroker  Without defaults. */
-export function expiresByDefault({ configs, name }: { configs: Settings; name: string }, ofBroker: Settings) {
+function expiresByDefault({ configs, name }: TopicImage, ofBroker: Settings): boolean {
   if (isInternalTopicName(name) || retentionIn(ofBroker).has(RETENTION_TIME)) return false;
   const policy = configs.get('cleanup.policy') ?? ofBroker.get(CLEANUP_POLICY) ?? 'delete';
   return !configs.has('retention.ms') && !configs.has(MIRROR_NAME) && listElements(policy).includes('delete');
@@ -151,7 +155,7 @@ export function expiresByDefault({ configs, name }: { configs: Settings; name: s
 function statementsWithOverrides(image: MetadataImage): Map<number, Settings> {
   const statements = storedStatements(image);
   for (const id of image.brokers.keys()) {
-    const overrides = retentionIn(configsOf(image, ResourceType.broker, String(id)));
+    const overrides = retentionIn(brokerConfigs(image, String(id)));
     statements.set(id, new Map([...(statements.get(id) ?? []), ...overrides]));
   }
   return statements;
@@ -167,10 +171,25 @@ export function restoredStatements(image: MetadataImage, nodeIds: readonly numbe
   return [...statements].flatMap(([id, values]) => Array.from(values, (one) => statementRecord(id, ...one)));
 }
 
+/** The limits of a partition's segments on its first replica. Compaction joins segments, so only expiry needs their age. */
+export function originalSegmentLimits(image: MetadataImage, key: LogKey): LogConfig | undefined {
+  const topic = image.topicsById.get(key.topicId);
+  if (topic === undefined) return undefined;
+  const id = String(topic.partitions[key.partition]!.replicas[0]);
+  const broker = new Map([PREFIX + id, '', id].flatMap((name) => [...brokerConfigs(image, name)]));
+  const value = (name: string, ofBroker = `log.${name}`) => topic.configs.get(name) ?? broker.get(ofBroker);
+  const ageMs = value('segment.ms', 'log.roll.ms') ?? Number(broker.get('log.roll.hours') ?? 168) * 3_600_000;
+  const expires = (value('cleanup.policy') ?? 'delete').includes('delete');
+  return {
+    segmentAgeMsMax: Math.min(expires ? Number(ageMs) : Infinity, Number.MAX_SAFE_INTEGER),
+    segmentSizeBytesMax: Number(value('segment.bytes') ?? 1 << 30),
+  };
+}
+
 /** The stated values that keep more than the defaults, for one node that gets the data of all. */
 export const mergedRetention = (image: MetadataImage): Settings =>
   new Map([...longest(statementsWithOverrides(image).values())].filter(keepsMoreThanDefault));
 
 /** Whether some broker has last run a release that stored no statement. */
 export const hasUnknownRetention = (image: MetadataImage): boolean =>
-  [...image.brokers.keys()].some((id) => !configsOf(image, ResourceType.broker, PREFIX + id).has(KNOWN));
+  [...image.brokers.keys()].some((id) => !brokerConfigs(image, PREFIX + id).has(KNOWN));

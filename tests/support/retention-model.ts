@@ -78,8 +78,8 @@ export class RetentionModel {
       );
   }
 
-  /** The export makes dynamic settings of the values that keep more. @param days  What the user tells the import. */
-  exportAndImport(days: number | undefined, keepsHolds: boolean): void {
+  /** The export makes dynamic settings of the values that keep more. */
+  exportAndImport(keepsHolds: boolean): void {
     const { policy } = this.#file;
     for (const topic of this.topics.values()) {
       topic.own = {
@@ -93,7 +93,7 @@ export class RetentionModel {
       days: this.dynamic.days ?? ((this.#lastDays ?? 0) > 7 ? this.#lastDays : undefined),
       policy: this.dynamic.policy ?? (policy?.includes('delete') === false ? policy : undefined),
     };
-    [this.#file, this.#lastDays, this.#isUnknown] = [{}, days, true];
+    [this.#file, this.#lastDays, this.#isUnknown] = [{}, undefined, true];
   }
 
   /** Applies the retention. Returns a line for each topic. */

@@ -28,22 +28,17 @@ export const importCommand = (command: Argv) =>
       type: 'number',
       implies: 'data-dir',
       describe: "Id of that broker; by default the id of Kafka's only broker, or else 1",
-    })
-    .option('retention-hours', {
-      type: 'number',
-      describe: "Kafka's log.retention.hours, or -1 for no limit; needed for records older than eight days",
     });
 
-export const runImport = (
-  argv: Arguments & { readonly dataDir?: string | undefined; readonly retentionHours?: number | undefined },
-): Promise<void> =>
+const SAME_RETENTION =
+  "Kafka's directories do not say which retention it had, so copy all log.retention.* and log.cleanup.policy lines from its configuration. " +
+  "Without them, records expire after their topic's retention.ms, or else after seven days, unless the topic already has much older ones.";
+
+export const runImport = (argv: Arguments & { readonly dataDir?: string | undefined }): Promise<void> =>
   run('Importing', argv, async ({ importKafka }, reporter) => {
-    const { dataDir: dataDirectory, dir: directories, nodeId, retentionHours = 'ask' } = argv;
-    if (retentionHours !== 'ask' && !(Number.isInteger(retentionHours) && Math.abs(retentionHours) < 2 ** 31))
-      throw new ArgumentError(`--retention-hours ${retentionHours}: expected a whole number of hours, or -1`);
+    const { dataDir: dataDirectory, dir: directories, nodeId } = argv;
     if (dataDirectory === '') throw new ArgumentError('--data-dir needs a directory');
-    const options = { directories, dataDirectory, nodeId, retentionHours } as const;
-    const { nodes, summary } = await importKafka(options, reporter);
+    const { nodes, summary } = await importKafka({ directories, dataDirectory, nodeId }, reporter);
     const how = nodes.length === 1 ? '' : ", and its cluster's controller.quorum.* settings";
     return [
       summary,
@@ -51,6 +46,7 @@ export const runImport = (
         (node) =>
           `Start Pyralog with node.id=${node.nodeId} and log.dirs=${propertyValue(node.directory)}${how}`,
       ),
+      SAME_RETENTION,
     ];
   });
 

@@ -115,7 +115,9 @@ export async function start(session: Session, argv: StartArguments): Promise<voi
 const NO_GROUPS =
   'No group of the source has offsets for these topics, or the source does not allow describing its groups';
 
-function notesOf({ settings, state, sync }: MirrorDescription): readonly string[] {
+const LOSS = 'this cluster would delete or compact records that the source keeps. To keep them, first run:';
+
+function notesOf({ neededCommands, settings, state, sync }: MirrorDescription): readonly string[] {
   if (state !== 'mirroring') return [];
   if (sync === null || (sync.ageMs < 0 && sync.error === null))
     return ['The topics and groups have not been read yet'];
@@ -131,6 +133,7 @@ function notesOf({ settings, state, sync }: MirrorDescription): readonly string[
     ...[sync.error ?? [], sync.problems].flat().map((problem) => `Problem: ${problem}`),
     ...(settings.groups && sync.ageMs >= 0 && sync.groupCount === 0 ? [NO_GROUPS] : []),
     ...lists.filter(([, names]) => names.length > 0).map(([title, names]) => `${title}: ${names.join(', ')}`),
+    ...neededCommands.map((command) => `After a promotion, ${LOSS} ${command}`),
   ];
 }
 
@@ -193,6 +196,10 @@ export async function promote(
     tell(`Waiting: ${printable(obstacle)}\n`);
     return false;
   });
+  if (before.state === 'mirroring' && before.neededCommands.length > 0)
+    throw new CopyError(
+      `Mirror ${name} is not promoted, because ${LOSS} ${before.neededCommands.join(' && ')}`,
+    );
   if (obstacle !== null)
     throw new CopyError(
       `Mirror ${name} is not promoted after ${waitMs} ms: ${obstacle}. It goes on copying; --force does not wait and leaves behind what is not yet copied, so use it only if the source is lost or no longer needed`,

@@ -4,15 +4,13 @@ import { logRanges } from '../../client/admin/offsets';
 import type { Cluster } from '../../client/cluster';
 import { maybeKeepOldRecord } from '../../client/produce/old-records';
 import type { Upload } from '../../client/produce/upload';
-import { isHold, isOlderThanDefault } from '../../config/retention-settings';
+import { isOlderThanDefault } from '../../config/retention-settings';
 import type { InputRecord } from './input-records';
 import { tell } from './output';
 
-export const keptText = (topic: string, retention: string, line: number): string =>
-  isHold('retention.ms', retention)
-    ? `The records of ${topic} do not expire for now, because line ${line} is older than the default retention. A retention that you later write for the broker ends this, and a size cap still applies.\n` +
-      `To give the topic an unlimited retention of its own, run: pyralog topic alter ${topic} --set retention.ms=-1\n`
-    : `Topic ${topic} now has retention.ms=${retention}, because line ${line} is older than the default retention\n`;
+const keptText = (topic: string, line: number): string =>
+  `The records of ${topic} do not expire for now, because line ${line} is older than the default retention. A retention that you later write for the broker ends this, and a size cap still applies.\n` +
+  `To give the topic an unlimited retention of its own, run: pyralog topic alter ${topic} --set retention.ms=-1\n`;
 
 /** Returns a function to call before each batch is written. It sends requests only for the first old record. */
 export function oldRecordKeeper(
@@ -32,12 +30,10 @@ export function oldRecordKeeper(
     if (isDecided) return;
     const nowMs = Date.now();
     const old = batch.find(({ timestamp }) => isOlderThanDefault(timestamp, nowMs));
-    if (old !== undefined) {
-      isDecided = true;
-      const warn = (message: string): void => tell(`Warning: Line ${old.line}: ${message}\n`);
-      const record = { topic, source: old.source, ageMs: nowMs - old.timestamp, isTopicNew };
-      const retention = await maybeKeepOldRecord(cluster, record, warn);
-      if (retention !== null) tell(keptText(topic, retention, old.line));
-    }
+    if (old === undefined) return;
+    isDecided = true;
+    const warn = (message: string): void => tell(`Warning: Line ${old.line}: ${message}\n`);
+    const record = { topic, ageMs: nowMs - old.timestamp, isTopicNew };
+    if (await maybeKeepOldRecord(cluster, record, warn)) tell(keptText(topic, old.line));
   };
 }

@@ -10,6 +10,7 @@ import {
   mirrorScopeKeys,
   mirrorSourceKeys,
 } from '../../config/mirror-config';
+import { sourceValue } from '../../config/topic-config';
 import { type ApiError, refused } from '../api-error';
 import { MIRROR_VERSION, MIRROR_VERSION_LEVEL, supportsMirrors } from '../features';
 import { configsOf } from '../image';
@@ -111,7 +112,7 @@ function planProgress(image: MetadataImage, { changes, name }: AlteredResource):
   return after;
 }
 
-/** Clients change only the local settings of a mirrored topic, because the mirror would overwrite the others. */
+/** Clients may change the local settings of a mirrored topic, and state the source's retention. The mirror would undo the rest. */
 export function checkMirroredTopic(
   { isOfMirror, name }: Pick<AlteredResource, 'isOfMirror' | 'name'>,
   before: Settings,
@@ -130,8 +131,8 @@ export function checkMirroredTopic(
   const changed = [...before.keys(), ...after.keys()].filter((key) => before.get(key) !== after.get(key));
   const own = changed.find((key) => key === MIRROR_NAME || key === MIRROR_SOURCE_TOPIC_ID);
   if (own !== undefined) return invalid(`Only pyralog mirror changes ${own}.`);
-  const copied = mirror === undefined ? undefined : changed.find((key) => !isLocalTopicKey(key));
-  if (copied === undefined) return null;
+  const copied = changed.find((key) => !isLocalTopicKey(key) && after.get(key) !== sourceValue(key, before));
+  if (mirror === undefined || copied === undefined) return null;
   return invalid(`Mirror ${mirror} copies ${copied} of ${name} from its source: change it there.`);
 }
 

@@ -18,7 +18,7 @@ import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../metadata/internal-topics';
 import type { MetadataMachine } from '../../metadata/log/machine';
 import { snapshotRecords } from '../../metadata/log/snapshot';
 import { encodeMetadataRecord, type MetadataRecord } from '../../metadata/records';
-import { restoredStatements } from '../../metadata/stated-retention';
+import { originalSegmentLimits, restoredStatements } from '../../metadata/stated-retention';
 import { randomUuid } from '../../metadata/topic-id';
 import { METADATA_TOPIC_ID } from '../../metadata/topic-names';
 import { targetOf } from '../../metadata/transitions';
@@ -37,7 +37,7 @@ import { type BackupManifest, metadataOf, type SavedPartition, savedBatches } fr
 /** Logs that finish together share an fsync. */
 const PARTITIONS_AT_ONCE = 16;
 /** No producer is remembered: the batches do not show which ones had expired, or were those of a mirror's source. */
-const PRODUCER_CUTOFF_MS = 2 ** 63;
+const NO_PRODUCERS_MS = 2 ** 63;
 
 export interface RestoredCluster {
   readonly manifest: BackupManifest;
@@ -173,15 +173,15 @@ class ClusterLoad {
       incarnation: this.#options.incarnations.get(nodeId)!,
     }));
     const key = { topicId, partition };
-    return new LogLoader({ key, stores, replicas, startOffset, producerCutoffMs: PRODUCER_CUTOFF_MS });
+    const limits = originalSegmentLimits(this.#options.metadata.image, key);
+    return new LogLoader({ key, stores, replicas, startOffset, limits, producerCutoffMs: NO_PRODUCERS_MS });
   }
 
   async #copy(saved: SavedPartition, replicas: readonly number[]): Promise<void> {
     const { folder, metadata } = this.#options;
     const { endOffset, startOffset, topicId } = saved;
     const loader = this.#loader(saved, replicas, startOffset);
-    for await (const { batches, startsSegment } of savedBatches(folder, saved))
-      await loader.add(batches, startsSegment);
+    for await (const { batches } of savedBatches(folder, saved)) await loader.add(batches);
     // A mirror gets the next offsets, and with them the markers, from its source.
     const markers = metadata.image.topicsById.get(topicId)!.configs.has(MIRROR_NAME)
       ? []

@@ -115,7 +115,8 @@ class CloneWriter {
       names.includes(name),
     );
     for (const problem of problems) options.warn(problem);
-    const described = await describeSettings(source, names);
+    // The retention of the source's brokers would overrule that of the broker which loads the clone.
+    const described = await describeSettings(source, names, ['min.compaction.lag.ms']);
     const topics = new Map<string, ClonedTopic>();
     for (const topic of selected) {
       const settings = described.get(topic.name)!;

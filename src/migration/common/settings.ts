@@ -17,7 +17,7 @@ const ALWAYS_COPIED: readonly string[] = [
   'max.message.bytes',
   'message.timestamp.type',
 ];
-/** A copy has these if they were written for the source's broker. */
+/** A mirror has these unless the source has the default. See `sourceValue`. */
 const LIMITS: readonly string[] = ['min.compaction.lag.ms', 'retention.bytes', 'retention.ms'];
 
 const TOPICS_PER_REQUEST = 100;
@@ -35,29 +35,19 @@ interface DescribedSetting {
   readonly synonyms?: readonly { readonly name: string }[];
 }
 
-/** The dynamic defaults of the target, if the source was restored from its backup. */
-type Restored = ReadonlyMap<string, string> | null;
-
-function isCopied({ configSource, name, synonyms, value }: DescribedSetting, restored: Restored): boolean {
-  if (configSource === ConfigSource.topic) return true;
-  if (!ALWAYS_COPIED.includes(name) && !LIMITS.includes(name)) return false;
-  if (value === topicKeyByName.get(name)!.defaultValue)
-    return restored === null && ALWAYS_COPIED.includes(name);
-  // The target's brokers still have what a restored broker remembers of them.
-  const origin = synonyms?.[0]?.name ?? '';
-  return restored === null || !(origin.startsWith(KEPT) || restored.has(origin));
+function isCopied({ configSource, name, value }: DescribedSetting, limits: readonly string[]): boolean {
+  if (configSource === ConfigSource.topic || ALWAYS_COPIED.includes(name)) return true;
+  return limits.includes(name) && value !== topicKeyByName.get(name)!.defaultValue;
 }
 
-export function sourceSettingsOf(
-  described: readonly DescribedSetting[],
-  restored: Restored = null,
-): SourceSettings {
+/** @param limits  Those that are copied even if the topic inherits them from its broker. */
+export function sourceSettingsOf(described: readonly DescribedSetting[], limits = LIMITS): SourceSettings {
   const copied = new Map<string, string>();
   const skipped: string[] = [];
   for (const setting of described) {
     const { name, synonyms, value } = setting;
     if (synonyms?.[0]?.name === KEPT + name && name in HOLDS) copied.set(name, HOLDS[name]!);
-    if (value === null || copied.has(name) || !isCopied(setting, restored)) continue;
+    if (value === null || copied.has(name) || !isCopied(setting, limits)) continue;
     if (mirrorTopicKeys.some((key) => key.name === name)) continue;
     // The copy may be served with any `as.version`.
     const key = removedKeys.has(name) ? undefined : topicKeyByName.get(name);
@@ -76,7 +66,7 @@ export const isCompacted = (settings: ReadonlyMap<string, string>): boolean =>
 export async function describeSettings(
   source: Cluster,
   names: readonly string[],
-  restored: Restored = null,
+  limits = LIMITS,
 ): Promise<ReadonlyMap<string, SourceSettings | ResponseError>> {
   const found = new Map<string, SourceSettings | ResponseError>();
   for (let from = 0; from < names.length; from += TOPICS_PER_REQUEST) {
@@ -91,7 +81,7 @@ export async function describeSettings(
       found.set(
         resourceName,
         errorCode === ErrorCode.NONE
-          ? sourceSettingsOf(configs, restored)
+          ? sourceSettingsOf(configs, limits)
           : new ResponseError(errorCode, `Settings of topic ${resourceName}`, errorMessage || null),
       );
     }

@@ -4,6 +4,8 @@
 export const SYNC_STATUS = 'status.sync';
 /** Followed by a topic's name; the value is its number of partitions. */
 export const TOPIC_STATUS = 'status.topic.';
+/** Followed by a topic's name, or `@` and a node id. The value is a command to run before a promotion, with `TOPICS` for names. */
+export const NEEDED_COMMAND = 'status.needed.';
 /** Followed by `topic-partition`. Only its leader has it. */
 export const PARTITION_STATUS = 'status.partition.';
 

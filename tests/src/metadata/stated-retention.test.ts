@@ -1,13 +1,13 @@
 import { ResourceType } from '../../../src/config/config-entry';
-import { isHold } from '../../../src/config/retention-settings';
+import { HOLDS, isHold } from '../../../src/config/retention-settings';
 import { type ClusterImage, emptyImage, ImageEdit } from '../../../src/metadata/image';
 import type { MetadataRecord } from '../../../src/metadata/records';
 import {
   hasUnknownRetention,
-  importStatement,
   isLongOverdue,
   keptRetention,
   mergedRetention,
+  originalSegmentLimits,
   restoredStatements,
   statementRecord,
   statementRecords,
@@ -38,6 +38,8 @@ const override = (resourceName: string, name: string, value: string): MetadataRe
   name,
   value,
 });
+/** As release 0.9.0 stored it. */
+const importStatement = (hours: number) => statementRecord(-1, TIME, String(Math.max(-1, hours * 3_600_000)));
 const statementOf = (values: Values, overdueTopicIds: readonly string[] = []) => ({
   settings: values,
   overdueTopicIds,
@@ -176,6 +178,39 @@ describe('in a cluster', () => {
     expect(holdsOf(started([[7, {}]], applied(restored, topic('t'))))).toEqual(['t cleanup.policy']);
   });
 });
+
+test('a written retention ends no hold of a mirror, which shows what its source keeps', () => {
+  const hold = { 'retention.ms': HOLDS['retention.ms']! };
+  const image = applied(emptyImage(''), [
+    ...topic('own', hold),
+    ...topic('t', { ...hold, 'mirror.name': 'm' }),
+  ]);
+  expect(holdsOf(registered(image, 1, { [HOURS]: '1' }))).toEqual(['t retention.ms']);
+});
+
+const [ROLL, SIZE, NO_AGE] = ['log.roll.ms', 'log.segment.bytes', Number.MAX_SAFE_INTEGER];
+
+test.each<[starts: Values[], ofAll: Values, own: Values, limits: [ageMs: number, sizeBytes: number]]>([
+  [[], {}, {}, [7 * DAY_MS, 2 ** 30]],
+  [[{ 'log.roll.hours': '24', [SIZE]: '2000000' }], {}, {}, [DAY_MS, 2_000_000]],
+  [[{ 'log.roll.hours': '24', [ROLL]: '5' }], {}, {}, [5, 2 ** 30]],
+  [[{ [ROLL]: '5', [SIZE]: '2000000' }, {}], {}, {}, [7 * DAY_MS, 2 ** 30]],
+  [[{ [ROLL]: '5' }], { [ROLL]: '6' }, {}, [6, 2 ** 30]],
+  [[{ [ROLL]: '5' }], { [ROLL]: '6' }, { 'segment.ms': '7', 'segment.bytes': '3000000' }, [7, 3_000_000]],
+  [[], {}, { 'segment.ms': '9223372036854775807' }, [NO_AGE, 2 ** 30]],
+  [[{ [POLICY]: 'compact' }], {}, { 'segment.ms': '7' }, [NO_AGE, 2 ** 30]],
+  [[{ [POLICY]: 'compact' }], {}, { 'segment.ms': '7', 'cleanup.policy': 'compact,delete' }, [7, 2 ** 30]],
+])(
+  'after the starts %j, with %j for all brokers and %j, segments had the limits %j',
+  (starts, ofAll, own, limits) => {
+    const image = applied(started(starts.map((values) => [2, values])), [
+      ...Object.entries(ofAll).map((one) => override('', ...one)),
+      ...topic('t', own),
+      { kind: 'partition', topicId: 't', index: 0, replicas: [2], directories: ['d'], epochFloor: 0 },
+    ]);
+    expect(Object.values(originalSegmentLimits(image, { topicId: 't', partition: 0 })!)).toEqual(limits);
+  },
+);
 
 describe('a node whose earlier settings are unknown', () => {
   const earlier = (records: readonly MetadataRecord[]) =>

@@ -8,7 +8,6 @@ import { inParallel } from '../../../data-dir/files';
 import { LogLoader } from '../../../data-dir/log-loader';
 import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../../metadata/internal-topics';
 import { encodeMetadataRecord, type MetadataRecord } from '../../../metadata/records';
-import { expiresByDefault, importStatement, isLongOverdue } from '../../../metadata/stated-retention';
 import { METADATA_TOPIC_ID } from '../../../metadata/topic-names';
 import { ISSUED_PRODUCER_IDS_END } from '../../../partition/producers/issued-ids';
 import type { MachineRecord } from '../../../replicated/machine';
@@ -164,13 +163,6 @@ export class ImportCopy {
         `${path} ends at offset ${source.endOffset}, and Kafka had committed records up to ${partition.highWatermark}. No replica has the rest`,
       );
     }
-    const { nowMs, plan } = this.#options;
-    const asks = plan.retentionHours === 'ask' && isLongOverdue(source.firstSegmentTimestamp, nowMs);
-    if (asks && expiresByDefault(topic, this.#config.dynamic.broker))
-      throw new KafkaDirectoryError(
-        `${topic.name} has records that the default retention of seven days would delete, and Kafka's directories do not say which retention it had. ` +
-          "Add --retention-hours with Kafka's log.retention.hours (168 by default), or --retention-hours=-1 to keep every record",
-      );
   }
 
   async #copyGroups(task: Task, source: SourceLog): Promise<void> {
@@ -270,7 +262,6 @@ export class ImportCopy {
     const units: (readonly MetadataRecord[])[] = [
       [{ kind: 'producer-ids', brokerId: -1, brokerEpoch: -1, nextProducerId }],
       ...plan.records.map((record) => [record]),
-      ...(typeof plan.retentionHours === 'number' ? [[importStatement(plan.retentionHours)]] : []),
       ...plan.topics.map((topic) => this.#topicRecords(topic)),
     ];
     const encoded = units.map((unit) =>

@@ -22,7 +22,7 @@ import { mayHaveIssuedSchemaIds } from './schema-ids';
 import { liveSegments } from './source-log';
 import { checkNotImported, maybeResumeCommit, type Staging, stageBeside, stageIn } from './staging';
 
-export interface ImportOptions extends Pick<ImportPlan, 'retentionHours'> {
+export interface ImportOptions {
   readonly directories: readonly string[];
   /** A new directory for one broker with all data. Without it, each node's data goes beside Kafka's files. */
   readonly dataDirectory?: string | undefined;
@@ -42,7 +42,7 @@ const LOG_SIZE_BYTES = 12 << 10;
 
 /** @throws KafkaDirectoryError, DirectoryLockedError, and errors of the file system */
 export async function importKafka(options: ImportOptions, reporter: Reporter): Promise<Imported> {
-  const { dataDirectory, directories, nodeId = null, retentionHours } = options;
+  const { dataDirectory, directories, nodeId = null } = options;
   for (const directory of directories) await checkSource('import', directory);
   if (dataDirectory !== undefined) await checkTarget(dataDirectory);
   if (dataDirectory === undefined && (await maybeResumeCommit(directories)))
@@ -67,7 +67,7 @@ export async function importKafka(options: ImportOptions, reporter: Reporter): P
     const staging = await (merged === null ? stageBeside : stageIn)(directory, plan.sources);
     return plan.usesZooKeeper ? withZooKeeperMark(staging) : staging;
   };
-  return { nodes, summary: await carryOut({ ...plan, nodes, retentionHours }, stage, config, reporter) };
+  return { nodes, summary: await carryOut({ ...plan, nodes }, stage, config, reporter) };
 }
 
 /** The settings are not known here, so the first start checks that they are safe without ZooKeeper's ACLs. */

@@ -45,8 +45,6 @@ export interface PlannedNode {
 }
 
 export interface ImportPlan {
-  /** Kafka's retention. With `ask`, the import fails if records suggest that it was not the default. */
-  readonly retentionHours?: number | 'ask' | undefined;
   readonly sources: readonly LogDirectory[];
   readonly clusterId: string | null;
   readonly nodes: readonly PlannedNode[];

@@ -1,4 +1,4 @@
-import { batchPositions, maxTimestampOf, nextOffsetOf } from '../../../../protocol/batch';
+import { batchPositions, nextOffsetOf } from '../../../../protocol/batch';
 import { isExpected, KafkaDirectoryError } from '../errors';
 import type { PartitionFolder } from '../log-directory';
 import { type BatchChunk, readBatches } from '../segments';
@@ -22,8 +22,6 @@ export class DamagedReplicaError extends KafkaDirectoryError {}
 export class SourceLog {
   /** Known when all chunks are read. Compaction may have removed the last records below it. */
   endOffset: number;
-  /** Retention deletes the first segment by its largest timestamp. Infinity if there is none. */
-  firstSegmentTimestamp = Infinity;
   readonly folder: PartitionFolder;
   readonly #endOffsetMin: number;
   readonly #listener: SourceListener;
@@ -50,24 +48,18 @@ export class SourceLog {
     const { path, recoveryPoint, startOffset } = this.folder;
     const tornTails: string[] = [];
     let skippedSizeBytes = liveSizeBytes(this.folder);
-    let segmentCount = 0;
-    let timestamp = -1;
     for await (const chunk of readBatches(liveSegments(this.folder), {
       startOffset,
       onTornTail: (message) => tornTails.push(message),
     })) {
-      const { batches, startsSegment } = chunk;
-      if (startsSegment) segmentCount++;
-      for (const at of batchPositions(batches)) {
+      const { batches } = chunk;
+      for (const at of batchPositions(batches))
         this.endOffset = Math.max(this.endOffset, nextOffsetOf(batches, at));
-        if (segmentCount === 1) timestamp = Math.max(timestamp, maxTimestampOf(batches, at));
-      }
       yield chunk;
       this.#listener.onRead(batches.length);
       skippedSizeBytes -= batches.length;
     }
     this.#listener.onRead(skippedSizeBytes);
-    if (timestamp >= 0) this.firstSegmentTimestamp = timestamp;
     if (this.endOffset < recoveryPoint) {
       throw new KafkaDirectoryError(
         `the log is damaged or truncated at offset ${this.endOffset}: Kafka had synced it up to offset ${recoveryPoint}`,

@@ -13,6 +13,7 @@ import {
 } from '../../../config/mirror-config';
 import { CopyError } from '../../common/errors';
 import {
+  NEEDED_COMMAND,
   PARTITION_STATUS,
   type PartitionStatus,
   SYNC_STATUS,
@@ -37,6 +38,8 @@ export interface MirrorDescription {
   /** null: no broker reports it. */
   readonly sync: SyncStatus | null;
   readonly partitions: readonly MirroredPartition[];
+  /** Commands without which this cluster would keep less than the source after a promotion. */
+  readonly neededCommands: readonly string[];
 }
 
 const resourceOf = (name: string): Resource => ({ type: MIRROR_RESOURCE_TYPE, name });
@@ -145,9 +148,14 @@ export async function describeMirror(cluster: Cluster, name: string): Promise<Mi
       }))
       .filter(({ sealedOffset }) => sealedOffset !== null || values.has(TOPIC_STATUS + topic)),
   );
+  const needs = [...values].filter(([key]) => key.startsWith(NEEDED_COMMAND)).sort();
+  const neededCommands = [...Map.groupBy(needs, ([, command]) => command!)].map(([command, some]) =>
+    command.replace('TOPICS', some.map(([key]) => key.slice(NEEDED_COMMAND.length)).join(' ')),
+  );
   return {
     name,
     state,
+    neededCommands,
     settings: Object.fromEntries(
       [...values].filter(([key]) => !/^(?:status|claim|stopped|sealed|differs|rewound)\.|^state$/.test(key)),
     ),

@@ -3,9 +3,11 @@
 import type { MirrorContext } from '../../../broker/mirrors';
 import type { Cluster } from '../../../client/cluster';
 import { MIRROR_GENERATION, MIRROR_RESOURCE_TYPE, MIRROR_STATE } from '../../../config/mirror-config';
+import { neededSettings } from '../../../config/topic-config';
+import type { TopicImage } from '../../../metadata/types';
 import type { MirrorMetrics } from '../../../telemetry/mirrors';
 import { CopyError } from '../../common/errors';
-import { PARTITION_STATUS, SYNC_STATUS, TOPIC_STATUS } from '../../common/status';
+import { NEEDED_COMMAND, PARTITION_STATUS, SYNC_STATUS, TOPIC_STATUS } from '../../common/status';
 import { sourceClient } from './clients';
 import { Definition } from './definition';
 import type { LastSeen } from './group-sync';
@@ -17,6 +19,15 @@ import { Timers } from './timers';
 const versionOf = (settings: ReadonlyMap<string, string>): string =>
   `${settings.get(MIRROR_STATE)} ${settings.get(MIRROR_GENERATION)}`;
 
+const CAP = 'log.total.retention.bytes';
+
+/** What the size cap of this broker counts of the topics once they are promoted. */
+const cappedBytes = ({ replicaOf }: MirrorContext, topics: Iterable<TopicImage>): number =>
+  [...topics]
+    .flatMap(({ id, partitions }) => partitions.flatMap(({ index }) => replicaOf(id, index) ?? []))
+    .filter(({ config }) => config.cleanupPolicies.delete && config.unlimitedRetention !== 'own')
+    .reduce((sum, { log }) => sum + log.sizeBytes, 0);
+
 /** One mirror, for as long as its settings and its state stay the same. */
 class RunningMirror {
   readonly definition: Definition;
@@ -27,7 +38,7 @@ class RunningMirror {
   readonly #supervisor: Supervisor;
 
   constructor(
-    context: MirrorContext,
+    private readonly context: MirrorContext,
     name: string,
     readonly lastSeen: LastSeen,
   ) {
@@ -46,8 +57,16 @@ class RunningMirror {
   *status(): Generator<readonly [string, string]> {
     const sync = this.#supervisor.status;
     if (sync !== null) yield [SYNC_STATUS, JSON.stringify(sync)];
-    for (const { name, partitions } of this.definition.topics)
+    const { config, metadata, nodeId } = this.context.services;
+    for (const { configs, name, partitions } of this.definition.topics) {
       yield [TOPIC_STATUS + name, String(partitions.length)];
+      const needed = neededSettings(configs, config).join(' --set ');
+      if (needed !== '') yield [NEEDED_COMMAND + name, `pyralog topic alter TOPICS --set ${needed}`];
+    }
+    const isCapped = config.int(CAP) >= 0 && cappedBytes(this.context, this.definition.topics) > 0;
+    const sizeBytes = isCapped ? cappedBytes(this.context, metadata.image.topicsById.values()) : -1;
+    const command = `kafka-configs --bootstrap-server HOST:PORT --entity-type brokers --entity-name ${nodeId} --alter --add-config ${CAP}=${Math.ceil(1.1 * sizeBytes)}`;
+    if (sizeBytes > config.int(CAP)) yield [`${NEEDED_COMMAND}@${nodeId}`, command];
     for (const [name, status] of this.#partitions.statuses())
       yield [PARTITION_STATUS + name, JSON.stringify(status)];
   }

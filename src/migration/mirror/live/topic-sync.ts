@@ -9,7 +9,7 @@ import {
   MIRROR_SOURCE_TOPIC_ID,
   mirrorPartitionKey,
 } from '../../../config/mirror-config';
-import { configsOf } from '../../../metadata/image';
+import { sourceValue } from '../../../config/topic-config';
 import { SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { isInternalTopicName } from '../../../metadata/topic-names';
 import type {
@@ -46,7 +46,7 @@ export async function syncTopics(
   const patterns = definition.list('topics');
   const [isIncluded, isExcluded] = [matcherOf(patterns), matcherOf(definition.list('topics.exclude'))];
   const mirrored = new Set(definition.topics.map(({ name }) => name));
-  const { clusterId, topics: all } = await source.describe(null);
+  const { topics: all } = await source.describe(null);
   const topics = all.filter(
     ({ isInternal, name }) =>
       mirrored.has(name) ||
@@ -62,7 +62,6 @@ export async function syncTopics(
   const described = await describeSettings(
     source,
     topics.map(({ name }) => name),
-    clusterId === metadata.image.clusterId ? configsOf(metadata.image, ResourceType.broker, '') : null,
   );
   const plan: Plan = { created: [], grown: [], altered: [] };
   const [skippedKeys, followed] = [new Set<string>(), new Set<string>()];
@@ -136,6 +135,7 @@ function planTopic(
   }
   if (partitions.length > here.partitions.length)
     plan.grown.push({ name, count: partitions.length, assignments: null, isOfMirror: true });
+  for (const [key, value] of here.configs) if (value === sourceValue(key, wanted)) wanted.set(key, value);
   const changes: Change[] = [...wanted].filter(([key, value]) => here.configs.get(key) !== value);
   for (const key of here.configs.keys())
     if (!wanted.has(key) && !isLocalTopicKey(key)) changes.push([key, null]);

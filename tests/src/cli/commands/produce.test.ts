@@ -120,20 +120,21 @@ test.each([
 });
 
 const OLD_MS = 1_600_000_000_000;
-const HELD = /^The records of T do not expire for now/;
+const HELD =
+  /^The records of T do not expire for now.* for the broker ends this, and a size cap still applies.*alter T --set retention.ms=-1\n$/s;
 
 test.each([
-  ['has the default retention', '', HELD],
-  ['has a longer retention', '-c retention.ms=1296000000', HELD],
-  ['keeps all records', '-c retention.ms=-1', /^Topic T now has retention.ms=-1,/],
-  ['does not exist', null, HELD],
-])('the copy of an old record, if the topic that it names %s', async (_, options, expected) => {
+  ['has the default retention', ''],
+  ['has a longer retention', '-c retention.ms=1296000000'],
+  ['keeps all records', '-c retention.ms=-1'],
+  ['does not exist', null],
+])('the copy of an old record gets a hold, if the topic that it names %s', async (_, options) => {
   await createTopic(`-p 3 ${options ?? ''}`);
   const source = options === null ? 'missing' : topic;
   await fromPipe(`-p 1 --timestamp ${OLD_MS}`, 'x\n');
   await createTopic();
   const record = { topic: source, value: 'x', timestamp: OLD_MS };
-  expect(await fromPipe('--json', `${JSON.stringify(record)}\n`)).toMatch(expected);
+  expect(await fromPipe('--json', `${JSON.stringify(record)}\n`)).toMatch(HELD);
 });
 
 test('a selection beyond the input is reported', async () => {

@@ -356,14 +356,16 @@ test("a start is refused when Kafka has written to another of the node's log.dir
   await expect(onBroker(directories[0]!, stateOf)).rejects.toThrow('Kafka has written to b-0');
 });
 
-test('an export passes on the retention that an import was told, and says so', async () => {
+test('an export passes on the retention that a start after an import has stated, and says so', async () => {
   const old = buildBatch({ leaderEpoch: 0, records: [{ timestamp: 1, key: null, value: null }] });
   const directory = create('old', {
     ...kraftNode([...topicRecords('old'), ...topicRecords('kept', { 'retention.ms': '-1' })]),
     ...partition('old', 0, { 0: [old] }),
     ...partition('kept', 0, { 0: [old] }),
   });
-  await importKafka({ directories: [directory], retentionHours: -1 }, reporter);
+  await importKafka({ directories: [directory] }, reporter);
+  const config = { 'log.retention.ms': -1 };
+  await (await Broker.start({ storage: { directory }, config })).stop();
   await exportKafka({ directories: [directory], to: join(work, 'old-exported') }, reporter);
   expect(lines).toEqual([expect.stringMatching(/^The export sets log.retention.ms=-1 for all brokers/)]);
 });

@@ -145,7 +145,7 @@ test.each([
   expect([readdirSync(folder), openFiles()]).toEqual([offsets.map(segmentName), []]);
 });
 
-test('the timestamp of a first segment is the largest of all its chunks', async () => {
+test('only the first chunk of a large segment starts it', async () => {
   const batches = [0, 1].map((baseOffset) =>
     buildBatch({ baseOffset, records: [{ timestamp: 5 + baseOffset, key: null, value: Buffer.alloc(6e5) }] }),
   );
@@ -153,7 +153,7 @@ test('the timestamp of a first segment is the largest of all its chunks', async 
   const log = new SourceLog(partitions[0]!, { warn, onRead() {} });
   const starts = [];
   for await (const { startsSegment } of log.chunks()) starts.push(startsSegment);
-  expect([starts, log.firstSegmentTimestamp]).toEqual([[true, false], 6]);
+  expect(starts).toEqual([true, false]);
 });
 
 test('a large first batch loses its deleted records, and one without any is not copied', () => {

@@ -112,17 +112,17 @@ test('each partition gets its own checkpoints, and other entries are ignored', a
 });
 
 test.each<[Record<number, Buffer[]>, number, number, unknown[]]>([
-  [{}, 0, 0, ['', 0, Infinity, 0]],
+  [{}, 0, 0, ['', 0, 0]],
   [
     { 0: logOf('0:ab'), 2: [...logOf('2:c', {}, 7), ...logOf('3:d', {}, 6)], 4: logOf('4:e', {}, 9) },
     2,
     5,
-    ['2:c 3:d 4:e', 5, 7, 0],
+    ['2:c 3:d 4:e', 5, 0],
   ],
-  [{ 0: logOf('0:ab', {}, 0), 9: [] }, 1, 0, ['0:ab', 9, 0, 0]],
-  [{ 0: [...logOf('0:a', {}, -1), Buffer.from('torn')] }, 3, 0, ['0:a', 3, Infinity, 1]],
+  [{ 0: logOf('0:ab', {}, 0), 9: [] }, 1, 0, ['0:ab', 9, 0]],
+  [{ 0: [...logOf('0:a', {}, -1), Buffer.from('torn')] }, 3, 0, ['0:a', 3, 1]],
 ])(
-  'a pass over a replica finds its batches, end, first timestamp and torn tail: case %#',
+  'a pass over a replica finds its batches, end and torn tail: case %#',
   async (segments, start, synced, expected) => {
     const {
       partitions: [folder],
@@ -133,13 +133,10 @@ test.each<[Record<number, Buffer[]>, number, number, unknown[]]>([
     const log = new SourceLog(folder!, { warn, onRead() {} });
     const texts = [];
     for await (const { batches } of log.chunks()) texts.push(logText(checkedBatches(batches)));
-    expect([
-      texts.join(' '),
-      log.endOffset,
-      log.firstSegmentTimestamp,
-      warnings.length,
-      folder!.wasClosed,
-    ]).toEqual([...expected, false]);
+    expect([texts.join(' '), log.endOffset, warnings.length, folder!.wasClosed]).toEqual([
+      ...expected,
+      false,
+    ]);
   },
 );
 

@@ -75,15 +75,14 @@ test.each([1, 2, 3, 4, 5, 6])(
       await site.stop();
       if (way === 'restore') await run(`restore @backup${round} @${next} --node-ids ${++nodeId}`);
       if (way === 'import') {
-        const days = random.pick([undefined, 30]);
         const exporting = { directories: [path(directory)], to: path(`kafka${round}`) };
         const oldRecords = model.isExportAsking ? random.pick(['keep', 'expire'] as const) : undefined;
         if (oldRecords)
           await expect(exportKafka(exporting, reporter)).rejects.toThrow(`--old-records ${oldRecords}`);
         await exportKafka({ ...exporting, oldRecords }, reporter);
         const options = { directories: [path(`kafka${round}`)], dataDirectory: path(next), nodeId };
-        await importKafka({ ...options, ...(days && { retentionHours: days * 24 }) }, reporter);
-        model.exportAndImport(days, oldRecords === 'keep');
+        await importKafka(options, reporter);
+        model.exportAndImport(oldRecords === 'keep');
       }
       if (way !== 'start') directory = next;
     }
@@ -92,29 +91,20 @@ test.each([1, 2, 3, 4, 5, 6])(
 );
 
 describe('an import', () => {
-  function importAged(days: number, retentionHours?: number | 'ask') {
+  function importAged(days: number) {
     const records = [{ timestamp: Math.round(Date.now() - days * DAY_MS), key: null, value: null }];
     const batch = buildBatch({ baseOffset: 0, leaderEpoch: 0, records });
     writeFiles(path('kafka'), { ...kraftNode(topicRecords('t')), ...partition('t', 0, { 0: [batch] }) });
     const options = { directories: [path('kafka')], dataDirectory: path('data') };
-    return importKafka({ ...options, ...(retentionHours && { retentionHours }) }, reporter);
+    return importKafka(options, reporter);
   }
 
-  test('asks nothing about a record that has expired during the move', async () => {
-    await importAged(7.5, 'ask');
+  test('does not protect a record that has expired during the move', async () => {
+    await importAged(7.5);
     expect(await settingsAfter('data')).toBe(DEFAULT);
   });
 
-  test.each([
-    [-1, '-1 delete'],
-    [168, DEFAULT],
-  ])('asks about an older record, and with %d gives %s', async (hours, expected) => {
-    await expect(importAged(9, 'ask')).rejects.toThrow(/t has records that .* Add --retention-hours/);
-    await importAged(9, hours);
-    expect(await settingsAfter('data')).toBe(expected);
-  });
-
-  test('that cannot ask protects only that topic, which explain says, until a retention is written', async () => {
+  test('of an older record protects only that topic, which explain says, until a retention is written', async () => {
     await importAged(9);
     const site = await start('data');
     await create(site, 'later');
@@ -131,24 +121,19 @@ describe('an import', () => {
   });
 });
 
-test.each<[live: Values, own: Values, restored: string, withoutThem: string]>([
-  [{ 'log.retention.hours': '24' }, {}, '86400000 delete', '3600000 delete'],
-  [{ 'log.retention.hours': '-1', 'log.cleanup.policy': 'compact' }, {}, '-1 compact', '3600000 delete'],
-  [
-    { 'log.cleanup.policy': 'compact,delete' },
-    { 'retention.ms': '5000' },
-    '5000 compact,delete',
-    '5000 delete',
-  ],
+test.each<[live: Values, own: Values, restored: string]>([
+  [{ 'log.retention.hours': '24' }, {}, '86400000 delete'],
+  [{ 'log.retention.hours': '-1', 'log.cleanup.policy': 'compact' }, {}, '-1 compact'],
+  [{ 'log.cleanup.policy': 'compact,delete' }, { 'retention.ms': '5000' }, '5000 compact,delete'],
 ])(
-  'a topic that is restored into brokers with %j keeps %j, and inherits the rest',
-  async (config, own, restored, later) => {
+  'a topic that is restored into brokers with %j keeps %j, and gets the rest from the temporary broker',
+  async (config, own, restored) => {
     const live = await start('live', { config });
     await create(live, 't', own);
     await run(`backup @backup -b ${live.address}`);
     await deleteTopics(live.cluster, ['t']);
     await run('restore @backup @spare --nodes 1');
-    const spare = await start('spare');
+    const spare = await start('spare', { config });
     const mirror = (line: string) => runCommand(mirrorCommand, `${line} -b ${live.address}`.split(' '));
     await mirror(`start back --source ${spare.address} --topics t`);
     await waitUntil('the topic exists', () =>
@@ -159,28 +144,19 @@ test.each<[live: Values, own: Values, restored: string, withoutThem: string]>([
     );
     await mirror('promote back');
     expect(await settingsOf(live)).toBe(restored);
-    await live.stop();
-    expect(await settingsAfter('live', { 'log.retention.hours': '1', 'log.cleanup.policy': 'delete' })).toBe(
-      later,
-    );
   },
   60_000,
 );
 
-test.each<[original: Values | null, first: string, later: string]>([
-  [null, '-1 delete', '3600000 delete'],
-  [{}, '-1 delete', '3600000 delete'],
-  [{ 'retention.ms': '-1' }, '-1 delete', '-1 delete'],
-  [{ 'retention.ms': '9000000000' }, '-1 delete', '3600000 delete'],
-  // The original can still have this record, although it is past these 15 days.
-  [{ 'retention.ms': '1296000000' }, '-1 delete', '3600000 delete'],
-])('the copy of an old record from a topic with %j gets %s, and then %s', async (original, first, later) => {
+test('an old record that is loaded into a new topic is kept until a retention is written', async () => {
   const site = await start('data');
-  if (original !== null) await create(site, 'original', original);
   await create(site, 't');
-  const record = { topic: 't', source: 'original', ageMs: 20 * DAY_MS, isTopicNew: async () => true };
-  await maybeKeepOldRecord(site.cluster, record, () => {});
-  expect(await settingsOf(site)).toBe(first);
+  await maybeKeepOldRecord(
+    site.cluster,
+    { topic: 't', ageMs: 20 * DAY_MS, isTopicNew: async () => true },
+    () => {},
+  );
+  expect(await settingsOf(site)).toBe('-1 delete');
   await site.stop();
-  expect(await settingsAfter('data', { 'log.retention.hours': '1' })).toBe(later);
+  expect(await settingsAfter('data', { 'log.retention.hours': '1' })).toBe('3600000 delete');
 });

@@ -24,7 +24,7 @@ import { maybeResumeCommit } from '../../../../src/migration/kafka-dir/import/st
 import { KraftMetadata } from '../../../../src/migration/kafka-dir/kraft-metadata';
 import { readLogDirectory } from '../../../../src/migration/kafka-dir/log-directory';
 import { isWindows } from '../../../support/platform';
-import { logOf, logText } from '../common/source';
+import { logText } from '../common/source';
 import {
   acl,
   batch,
@@ -178,26 +178,6 @@ test('with ZooKeeper, producer ids get a margin, and gaps and lost records are r
   });
   expectWarnings();
 });
-
-test.each([
-  ['-1', 0, false],
-  ['3600000', 0, false],
-  [null, 0, true],
-  [null, Date.now(), false],
-  [null, -1, false],
-])(
-  'with a dynamic retention of %s ms, the first segment decides whether the import asks: case %#',
-  async (retentionMs, timestamp, asks) => {
-    const settings = retentionMs === null ? [] : [setting(4, '', 'log.retention.ms', retentionMs)];
-    const files = {
-      ...kraftNode([...topicRecords('t'), ...settings]),
-      ...partition('t', 0, { 0: logOf('0:a', {}, timestamp), 1: [batch([1])] }),
-    };
-    const options = { directories: [create(files)], retentionHours: 'ask' } as const;
-    const outcome = await importKafka(options, reporter).then(() => '', String);
-    expect(outcome.includes('Add --retention-hours')).toBe(asks);
-  },
-);
 
 test('an export needs a replica of every partition, and warns without a majority', async () => {
   const records = [...topicRecords('t', {}, [2, 3]), ...topicRecords('u', {}, [3])];

@@ -42,6 +42,7 @@ const mirrorWith = (...[sync, second]: Changes): MirrorDescription => ({
   name: 'old',
   state: 'mirroring',
   settings: {},
+  neededCommands: [],
   sync: sync && { ...SYNC, ...sync },
   partitions: [STATUS, second && { ...STATUS, ...second }].map((status, partition) => ({
     topic: 't',
@@ -249,6 +250,9 @@ describe('describeMirror', () => {
         {
           state: 'promoted',
           'status.topic.copied': '1',
+          'status.needed.c': 'alter TOPICS x',
+          'status.needed.b': 'alter TOPICS y',
+          'status.needed.a': 'alter TOPICS x',
           'status.partition.copied-0': JSON.stringify(STATUS),
         },
       ),
@@ -256,6 +260,7 @@ describe('describeMirror', () => {
       name: 'old',
       state: 'promoting',
       settings: { topics: 'mirroring' },
+      neededCommands: ['alter a c x', 'alter b y'],
       sync: null,
       partitions: [
         { topic: 'copied', partition: 0, status: STATUS, sealedOffset: null },

@@ -125,6 +125,29 @@ describe('a definition', () => {
   });
 });
 
+test("a client may state only the source's retention, which stays until the source has another", async () => {
+  const set = (key: string, value: string | null) =>
+    source.run(
+      definition.alter([{ ...alteration(ResourceType.topic, 't', [[key, value]]), isOfMirror: false }]),
+    );
+  const results = [];
+  for (const [key, value] of [
+    ['retention.ms', '-1'],
+    ['segment.ms', '604800000'],
+    ['retention.ms', '604800000'],
+    ['retention.ms', null],
+  ] as const)
+    results.push((await set(key, value))[0]!.errorCode === 0);
+  expect(results).toEqual([false, false, true, false]);
+  const values = [];
+  for (const configs of [{}, { 'retention.ms': '5' }, {}] as Record<string, string>[]) {
+    source.topics.get('t')!.configs = configs;
+    await sync();
+    values.push(definition.topics[0]!.configs.get('retention.ms'));
+  }
+  expect(values).toEqual(['604800000', '5', undefined]);
+});
+
 describe('a leader', () => {
   test('sends its claim once, and fetches only after it is committed', async () => {
     link.delayMs = 300;
@@ -376,7 +399,7 @@ test('only mirrors are run, and closing them ends their reports, requests and co
   await source.pass(300);
   expect([keysOf(''), keysOf('old')]).toEqual([
     [],
-    ['status.sync', 'status.topic.t', 'status.partition.t-0'],
+    ['status.sync', 'status.topic.t', 'status.needed.t', 'status.partition.t-0'],
   ]);
   source.delaysMs.Fetch = 9_000;
   await source.pass(150);
