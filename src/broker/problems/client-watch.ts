@@ -89,6 +89,8 @@ export class ClientWatch implements ClientEvents, Watch {
   }
 
   onThrottled({ name }: Api, throttleTimeMs: number, { connection }: RequestContext): void {
+    // A fetch gets this time when there is no memory for its records.
+    if (name === 'Fetch' && throttleTimeMs === 1) return;
     const quota = QUOTAS[name] ?? 'request_percentage or controller_mutation_rate';
     this.note({
       ...clientOf(connection, connection.activity),

@@ -6,6 +6,7 @@ import { asOffset, ErrorCode, FetchRequest, FetchResponse, type InputOf } from '
 import { isRackAwareSelector } from '../../config/built-in-classes';
 import { asIs, delayed } from '../../handlers/common/delayed';
 import type { Handled, Handler, RequestContext } from '../../handlers/common/handler';
+import type { FetchMemory } from '../../partition/fetch-memory';
 import { KafkaJsVersion } from '../kafkajs-signs';
 import { type Routes, SEARCH_MS_MAX } from './routes';
 import { allEnded, hasMoved, layouts, type Part, SplitRequest } from './split-request';
@@ -15,6 +16,8 @@ type Requested = FetchRequest['topics'][number]['partitions'][number];
 
 /** An empty response waits this long if a partition has no leader, so that the client does not fetch without pause. */
 const PAUSE_MS = 50;
+/** The same if all its partitions wait for a broker to return. */
+const OFFLINE_MS = 500;
 /** A gateway declines fetch sessions, as any broker may. */
 const WITHOUT_SESSION = { sessionId: 0, sessionEpoch: -1 };
 /** A leader ends a tunnel's wait for records or memory when the next Fetch arrives. */
@@ -150,7 +153,7 @@ async function addHighWatermarks(split: SplitRequest<Requested>, { broker }: Req
 
 /**
  * One request to each leader. Brokers never wait for each other's memory: once a leader has its response, no other one waits,
- * and the gateway reserves room for all responses at once, in an account that no leader needs.
+ * and the gateway reserves room for all responses at once, and waits for it only in an account that no leader needs.
  */
 class Poll {
   readonly split: SplitRequest<Requested>;
@@ -165,8 +168,10 @@ class Poll {
   /** The responses that wait in their tunnels for memory. */
   readonly #offers: { readonly sizeBytes: number; readonly admit: (isAdmitted: boolean) => void }[] = [];
   #here: Handled<unknown> | null = null;
+  #memory: FetchMemory;
 
   constructor(request: FetchRequest, inner: Handler, context: RequestContext, routes: Routes) {
+    this.#memory = context.broker.fetchMemory;
     this.split = new SplitRequest(layouts.fetch, request, inner, context, routes);
     this.#request = request;
     this.#context = context;
@@ -180,10 +185,7 @@ class Poll {
     const shares = [
       ...Map.groupBy(split.parts, (part) => (this.#isNearby(part) ? broker.nodeId : split.targetOf(part))),
     ];
-    const maxBytes = Math.min(
-      Math.ceil(this.#request.maxBytes / shares.length),
-      this.#routes.memory.shareBytes,
-    );
+    const maxBytes = Math.ceil(Math.min(this.#request.maxBytes, this.#memory.shareBytes) / shares.length);
     const ask = (waitMs: number, [nodeId, parts]: (typeof shares)[number]) =>
       this.#ask(nodeId, parts, { ...WITHOUT_SESSION, maxBytes, maxWaitMs: waitMs });
     const asked = shares.filter(([nodeId]) => nodeId === firstId).map((share) => ask(0, share));
@@ -191,7 +193,11 @@ class Poll {
     for (const share of shares) if (share[0] !== firstId) asked.push(ask(maxWaitMs, share));
     connection.endLongPoll = this.hurry;
     const waking = asked.filter(({ parts }) => !parts.every((part) => isOffline(split, part)));
-    if (waking.length > 0) await Promise.race([this.#hurried, ...waking.map(({ ready }) => ready)]);
+    const news =
+      waking.length > 0
+        ? waking.map(({ ready }) => ready)
+        : [this.#routes.pause(Math.min(maxWaitMs, OFFLINE_MS))];
+    await Promise.race([this.#hurried, ...news]);
     for (const one of asked) one.hurry();
     await Promise.all(asked.map(({ ready }) => ready));
     const isAdmitted = await this.#reserve(this.#offers.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
@@ -222,7 +228,9 @@ class Poll {
   }
 
   #reserve(sizeBytes: number): boolean | Promise<boolean> {
+    if (this.#memory.maybeReserve(this, sizeBytes)) return true;
     const { memory } = this.#routes;
+    this.#memory = memory;
     return (
       memory.maybeReserve(this, sizeBytes) ||
       delayed((respond) => memory.wait(this, sizeBytes, respond(asIs)))
@@ -231,7 +239,7 @@ class Poll {
 
   release(): void {
     this.#here?.sent?.();
-    if (this.reservedBytes > 0) this.#routes.memory.settle(this, 0);
+    if (this.reservedBytes > 0) this.#memory.settle(this, 0);
   }
 
   /**

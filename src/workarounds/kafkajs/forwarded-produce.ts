@@ -16,7 +16,7 @@ type Batch = Part<ProduceRequest['topicData'][number]['partitionData'][number]>;
  */
 const EARLY_MS_MAX = 1_000;
 
-/** A leader may be slow or throttle the client, and its queue must not take the memory of this broker's other clients. */
+/** A leader may throttle the client for minutes, and its queue must not take the memory of this broker's other clients. */
 const QUEUED_BYTES_MAX = 1024 * 1024;
 
 /** The unfinished batches of one partition. */
@@ -24,7 +24,7 @@ interface Lane {
   count: number;
   /** Where all of them went; null once one must be repeated. */
   nodeId: number | null;
-  /** The first failure since the last success. All batches share one search, so that they do not pile up behind each other's. */
+  /** The first failure with acks 0 since the last success. Such batches share one search, so that they do not pile up behind each other's. */
   failedMs: number | null;
 }
 
@@ -52,7 +52,8 @@ export class ForwardedProduces {
       const lane = this.#lanes.get(keyOf(batch));
       return lane !== undefined && lane.count > 0 && lane.nodeId !== split.targetOf(batch);
     });
-    const isFull = this.#queuedBytes > (this.#isThrottled ? 0 : QUEUED_BYTES_MAX);
+    const isFull =
+      context.broker.quotas.isActive && this.#queuedBytes > (this.#isThrottled ? 0 : QUEUED_BYTES_MAX);
     const start = () => this.#start(produce, earlier);
     const started = wouldOvertake || isFull ? earlier.then(start) : start();
     const response = started instanceof Promise ? started.then(({ done }) => done) : started.done;
@@ -100,6 +101,8 @@ class ForwardedProduce {
   readonly #context: RequestContext;
   /** Other clients retry correctly, and decide themselves whether to risk a duplicate. */
   readonly #isKafkaJs: boolean;
+  /** After an error, the client sends its whole call again. */
+  readonly #retries: boolean;
   #isAbandoned = false;
 
   constructor(request: ProduceRequest, inner: Handler, context: RequestContext, routes: Routes) {
@@ -113,8 +116,8 @@ class ForwardedProduce {
     this.#context = context;
     this.split = new SplitRequest(layouts.produce, acknowledged, inner, context, routes);
     this.#isKafkaJs = context.sequenceReuse !== undefined;
-    // An error could cost these their records.
-    this.split.waitsForDisks = !this.#isKafkaJs || request.acks === 0;
+    this.#retries = this.#isKafkaJs && request.acks !== 0;
+    this.split.avoidsStalledDisks = this.#retries;
   }
 
   get forwardedSizeBytes(): number {
@@ -125,7 +128,7 @@ class ForwardedProduce {
 
   /** The client will send the records again, so sending them from here would duplicate them. */
   cancel(): void {
-    this.#isAbandoned = this.#isKafkaJs && this.#request.acks !== 0;
+    this.#isAbandoned = this.#retries;
   }
 
   /**
@@ -135,8 +138,7 @@ class ForwardedProduce {
   send(): { readonly done: Promise<void>; readonly ordered: Promise<void> | 'now' } {
     const { split } = this;
     const { acks } = this.#request;
-    const doomed =
-      this.#isKafkaJs && acks !== 0 ? split.parts.filter((one) => !split.recovers(one, acks)) : [];
+    const doomed = this.#retries ? split.parts.filter((one) => !split.recovers(one, acks)) : [];
     const first = this.#isAbandoned ? [] : doomed.length > 0 ? doomed : split.parts;
     const asked = [...Map.groupBy(first, split.targetOf)].map(([nodeId, own]) => this.#ask(nodeId, own));
     const done = allEnded(asked.map((one) => one.done)).then(() => {
@@ -156,13 +158,12 @@ class ForwardedProduce {
     // NOT_ENOUGH_REPLICAS also stands for a transaction coordinator that is moving.
     const lacksReplicas = errorCode === ErrorCode.NOT_ENOUGH_REPLICAS;
     if (!(isEarly || lacksReplicas || hasMoved(batch)) || !this.#isKafkaJs || this.#isAbandoned) return false;
-    // After an election, only the new leader knows which replicas are in sync.
-    if (!this.split.recovers(batch, lacksReplicas ? acks : 1)) return false;
     const nowMs = broker.host.monotonic.nowMs();
-    if (isEarly) return nowMs - arrivedMs < Math.min(timeoutMs, EARLY_MS_MAX);
+    const leftMs = arrivedMs + Math.min(timeoutMs, isEarly ? EARLY_MS_MAX : SEARCH_MS_MAX) - nowMs;
+    // After an election, only the new leader knows which replicas are in sync.
+    if (this.#retries || isEarly) return leftMs > 0 && this.split.recovers(batch, lacksReplicas ? acks : 1);
+    // With acks 0, giving up loses the records, and a quota may have held the request back for minutes.
     lane.failedMs ??= nowMs;
-    // A client does not wait for a request with acks 0, which a quota may have held back for minutes.
-    if (acks !== 0 && nowMs - arrivedMs >= Math.min(timeoutMs, SEARCH_MS_MAX)) return false;
     return nowMs - lane.failedMs < SEARCH_MS_MAX;
   }
 

@@ -15,7 +15,7 @@ const hasRoomCall = peerCall({
   response: json<boolean>(),
 });
 
-/** The checksum of a client id that the sender is about to give a gateway. */
+/** The checksum of a client id that has been given a gateway, or its negation once that client has shown itself to be KafkaJS. */
 const clientNotice = peerNotice({ name: 'gateway.client', since: '0.9.0', body: json<number>() });
 
 export const DIRECT_CLIENT_IDS = 'kafkajs.direct.client.ids';
@@ -61,7 +61,7 @@ export class Gateways {
   readonly #hasRoom: () => boolean;
   /** By node id. */
   readonly #answers = new Map<number, Answers>();
-  /** The checksums of the client ids that have been given a gateway, oldest first. */
+  /** What `clientNotice` says, oldest first. */
   readonly #clients = new Set<number>();
 
   constructor(peers: Peers, hasRoom: () => boolean) {
@@ -71,9 +71,24 @@ export class Gateways {
     clientNotice.handle(peers, (checksum) => this.#noteClient(checksum));
   }
 
-  /** Whether some broker has given this client id a gateway since this one started. */
+  /** Whether some broker has given this client id a gateway. */
   knows(context: RequestContext): boolean {
     return this.#clients.size > 0 && this.#clients.has(checksumOf(context));
+  }
+
+  /** Metadata requests do not tell KafkaJS from Java 2.0, but its writes and fetches at any broker do. */
+  knowsAsKafkaJs(context: RequestContext): boolean {
+    return this.#clients.has(-checksumOf(context) - 1);
+  }
+
+  noteKafkaJs(context: RequestContext): void {
+    const brokers = this.#otherBrokers(context);
+    if (!this.knowsAsKafkaJs(context)) this.#announce(-checksumOf(context) - 1, brokers);
+  }
+
+  #announce(checksum: number, brokers: readonly Answers[]): void {
+    this.#noteClient(checksum);
+    for (const { nodeId } of brokers) clientNotice.send(this.#peers, nodeId, checksum);
   }
 
   #noteClient(checksum: number): void {
@@ -87,18 +102,14 @@ export class Gateways {
    * request. Resolves when each has answered once since it started, or has failed to.
    */
   async refresh(context: RequestContext): Promise<void> {
-    const checksum = checksumOf(context);
-    this.#noteClient(checksum);
     const brokers = this.#otherBrokers(context);
-    for (const { nodeId } of brokers) clientNotice.send(this.#peers, nodeId, checksum);
+    this.#announce(checksumOf(context), brokers);
     for (const answers of brokers) answers.next ??= this.#ask(answers);
     await Promise.all(brokers.filter(({ last }) => last === null).map(({ next }) => next));
   }
 
   /** Whether the client may turn to another broker for some of these leaders' partitions when it next refreshes its metadata. */
   isFormer(context: RequestContext, leaderIds: readonly number[]): boolean {
-    for (const answers of this.#otherBrokers(context))
-      if (answers.last === null) answers.next ??= this.#ask(answers);
     const gatewayId = this.choose(
       context,
       reachableBrokers(context).map(({ broker }) => broker.id),
@@ -112,10 +123,15 @@ export class Gateways {
       .map(({ identity }) => this.#answersOf(identity));
   }
 
+  /** A broker that has restarted is told of all clients again. */
   #answersOf({ bootId, nodeId }: PeerIdentity): Answers {
-    if (this.#answers.get(nodeId)?.bootId !== bootId)
-      this.#answers.set(nodeId, { nodeId, bootId, last: null, next: null });
-    return this.#answers.get(nodeId)!;
+    const known = this.#answers.get(nodeId);
+    if (known?.bootId === bootId) return known;
+    const answers: Answers = { nodeId, bootId, last: null, next: null };
+    this.#answers.set(nodeId, answers);
+    answers.next = this.#ask(answers);
+    for (const checksum of this.#clients) clientNotice.send(this.#peers, nodeId, checksum);
+    return answers;
   }
 
   async #ask(answers: Answers): Promise<void> {

@@ -168,10 +168,12 @@ export class KafkaJsWorkaround implements Workaround {
       // KafkaJS has confused two brokers and left out all records. It would take a response for success.
       if (request.topicData.length === 0) return { response: 'close' };
       if (isListed(context)) noteListedProducer(context);
+      else this.#cluster?.gateways.noteKafkaJs(context);
     }
     // Only for such batches has the guard checked the transactional id.
     if (request.transactionalId === null || transactionalBatches(request) === null) return store();
-    const calls = this.#cluster?.calls;
+    // With the true leaders, a call has several requests, and the rejection of one would repeat the records of the others.
+    const calls = isListed(context) ? undefined : this.#cluster?.calls;
     const reject = (errorCode: ErrorCode) => ({ response: inner.errorResponse(request, errorCode, context) });
     if (calls?.takeDoubt(request)) return reject(ErrorCode.INVALID_TXN_STATE);
     // Nothing is stored, so the retry duplicates nothing.
@@ -214,8 +216,10 @@ export class KafkaJsWorkaround implements Workaround {
       const declines = mayGetGateway && request.sessionEpoch === 0;
       return inner.handle(declines ? { ...request, sessionEpoch: -1 } : request, context);
     }
+    const isKafkaJs = header.apiVersion === KafkaJsVersion.fetch;
+    if (isKafkaJs) gateways.noteKafkaJs(context);
     // A consumer with a rack also reads from brokers that were never its gateway.
-    const mayChange = header.apiVersion === KafkaJsVersion.fetch && request.rackId === '';
+    const mayChange = isKafkaJs && request.rackId === '';
     const isFormerGateway = (ids: readonly number[]): boolean => mayChange && gateways.isFormer(context, ids);
     client.fetches ??= new ForwardedFetches();
     const handled = client.fetches.handle(request, inner, context, routes, isFormerGateway);
@@ -280,9 +284,15 @@ function withGateway(response: Metadata, gateways: Gateways, context: RequestCon
   const listedIds = response.brokers.map(({ nodeId }) => nodeId);
   const gatewayId = gateways.choose(context, listedIds);
   if (gatewayId === null) return response;
+  // KafkaJS rejects all its metadata if one partition lacks a leader, and would never learn of another gateway. Java avoids such partitions.
+  const hidden = gateways.knowsAsKafkaJs(context) ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.NONE;
   const topics = response.topics.map((topic) => ({
     ...topic,
-    partitions: topic.partitions.map((one) => (one.leaderId < 0 ? one : { ...one, leaderId: gatewayId })),
+    partitions: topic.partitions.map((one) =>
+      one.leaderId >= 0 || one.errorCode === hidden
+        ? { ...one, errorCode: ErrorCode.NONE, leaderId: gatewayId }
+        : one,
+    ),
   }));
   return { ...response, topics };
 }

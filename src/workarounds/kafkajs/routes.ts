@@ -38,7 +38,7 @@ export const decodeForwarding = (correlationId: number): Forwarding => ({
 });
 
 export class Routes {
-  /** For the records that leaders have returned. It is the quarter of `socket.unsent.response.bytes` that this broker's own leave. */
+  /** For the leaders' records that do not fit into `fetch.unsent.bytes`. It is the quarter of `socket.unsent.response.bytes` that this broker's own leave. */
   readonly memory: FetchMemory;
   readonly #services: BrokerServices;
   readonly #tunnelTo: TunnelTo;

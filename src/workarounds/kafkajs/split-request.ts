@@ -116,8 +116,8 @@ export async function allEnded(promises: readonly Promise<unknown>[]): Promise<v
 export class SplitRequest<Data = Struct> {
   /** The response leaves out those that are removed. */
   parts: Part<Data>[] = [];
-  /** Otherwise a leader whose disk has stalled counts as none, because it would hold up the client's other partitions. */
-  waitsForDisks = false;
+  /** A leader whose disk has stalled counts as none, because it would hold up the client's other partitions. */
+  avoidsStalledDisks = false;
   readonly #layout: Layout;
   readonly #request: object;
   readonly #inner: Handler;
@@ -146,8 +146,9 @@ export class SplitRequest<Data = Struct> {
   /** See `Routes.leaderOf`. */
   leaderOf({ index, topicId }: Part<Data>): number | null {
     const id = this.#routes.leaderOf(topicId, index);
-    const isStalled = id !== null && this.#context.broker.fitness.reasonOf(id) === 'disk-stalled';
-    return isStalled && !this.waitsForDisks ? -1 : id;
+    return this.avoidsStalledDisks && this.#context.broker.fitness.reasonOf(id ?? -1) === 'disk-stalled'
+      ? -1
+      : id;
   }
 
   /** Whether the partition serves requests with these `acks`, or will after an election. Only then is it worth waiting for. */

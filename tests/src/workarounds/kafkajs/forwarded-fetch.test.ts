@@ -195,7 +195,7 @@ test('each leader charges its own records to the quota, and its throttle time re
 });
 
 test('consumers that stop reading hold a limited amount of forwarded records, and the others get no error', async () => {
-  const sizeBytesMax = 6 << 20;
+  const sizeBytesMax = 3 << 20;
   const cluster = await threeLeaders({
     nodeIds: [1, 2, 3, 4],
     config: { 'fetch.unsent.bytes': String(sizeBytesMax) },
@@ -205,13 +205,13 @@ test('consumers that stop reading hold a limited amount of forwarded records, an
   const unsentBytes = (): number =>
     cluster.broker(4).services.counters.heldBytes()['socket.unsent.response.bytes']!;
   const consumers = [];
-  for (let count = 0; count < 5; count++) consumers.push(await connectVia(cluster, 4));
+  for (let count = 0; count < 7; count++) consumers.push(await connectVia(cluster, 4));
   for (const { client } of consumers.slice(1)) client.stopReading();
   const responses = consumers.slice(1).map((consumer) => consumer.beginFetch(START));
   await cluster.pass(500);
-  expect(unsentBytes()).toBeGreaterThan(3 * sizeBytes);
-  // One response may lie outside the limit.
-  expect(unsentBytes()).toBeLessThan(sizeBytesMax / 3 + 3 * sizeBytes);
+  expect(unsentBytes()).toBeGreaterThan(sizeBytesMax);
+  // One response may lie outside each of the two accounts.
+  expect(unsentBytes()).toBeLessThan(sizeBytesMax + sizeBytesMax / 3 + 2 * 3 * sizeBytes);
   const starved = await consumers[0]!.beginFetch(START, {}, 8)();
   expect(
     starved.responses[0]!.partitions.map(({ errorCode, highWatermark }) => [errorCode, highWatermark]),

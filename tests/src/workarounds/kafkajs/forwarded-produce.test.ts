@@ -165,13 +165,13 @@ test('a request without topics closes the connection', async () => {
 
 test('no batch is repeated or started for a client that has gone, and will send it again', async () => {
   const cluster = await start();
+  // With a quota, the last request waits until the large ones have ended.
+  await setQuota(cluster, { producer_byte_rate: 1e9 });
   const producer = await OldClient.connect(cluster, 4);
   await producer.write('a');
-  cluster.crash(1, 'process');
-  producer.send('b');
-  await cluster.pass(5);
-  producer.send('c');
-  await cluster.pass(5);
+  cluster.crash(1);
+  for (const text of ['b'.repeat(600_000), 'c'.repeat(600_000), 'd']) producer.send(text);
+  await cluster.pass(100);
   producer.client.reset();
   await cluster.pass(2_000);
   expect(await cluster.read()).toBe('a');

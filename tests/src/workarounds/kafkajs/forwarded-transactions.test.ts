@@ -179,6 +179,15 @@ describe('a call whose response the producer has missed', () => {
   });
 });
 
+test('a listed producer gets no rejection when another broker stops, because it would repeat the other requests of its call', async () => {
+  const { add, cluster, tryWrite } = await start([1, 2, 3, 4]);
+  await cluster.set('brokers', { 'kafkajs.direct.client.ids': '*' });
+  await add([0]);
+  await cluster.stop(4);
+  await cluster.pass(1_000);
+  expect(await tryWrite(0)).toBe(0);
+});
+
 test('a transaction goes on after a call that has thrown, although KafkaJS reuses the sequence of its stored batch', async () => {
   const { add, cluster, coordinatorId, end, identity } = await start();
   await cluster.set('topic', { 'max.message.bytes': '200' });

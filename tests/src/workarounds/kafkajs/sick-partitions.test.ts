@@ -1,6 +1,7 @@
 // One connection writes and reads the healthy partition 0, and beside it partition 1, which takes no writes.
+import { SEARCH_MS_MAX } from '../../../../src/workarounds/kafkajs/routes';
 import { MovingCluster } from '../../../support/moving-cluster';
-import { connectVia, fetched, type OldClient } from './old-client';
+import { connectVia, fetched, OldClient } from './old-client';
 
 interface Sickness {
   /** Of partition 1. */
@@ -81,7 +82,9 @@ test.each(Object.keys(SICKNESSES).map((name, at) => [name, at + 1] as const))(
     const gatewayId = random.between(1, 3);
     const [producer, consumer] = [await connectVia(cluster, gatewayId), await connectVia(cluster, gatewayId)];
     await begin(cluster, producer);
-    await cluster.pass(2_000);
+    // The first batch with acks 0 waits for its partition, because its client would not send it again.
+    if (dropsUnacknowledged) producer.send('dropped', { indexes: [1], acks: 0 });
+    await cluster.pass(SEARCH_MS_MAX + 2_000);
     const sickOffset = (await consumer.beginFetch([0, 0], { maxWaitMs: 0 }, 8)()).responses[0]!.partitions[1]!
       .highWatermark;
 
@@ -105,6 +108,48 @@ test.each(Object.keys(SICKNESSES).map((name, at) => [name, at + 1] as const))(
     }
   },
 );
+
+test('batches with acks 0 outlast a short restart of their only replica', async () => {
+  const cluster = await MovingCluster.with([[4]], { nodeIds: [1, 2, 3, 4] });
+  const producer = await connectVia(cluster, 2);
+  await cluster.stop(4);
+  for (const text of 'ab') producer.send(text, { acks: 0 });
+  await cluster.pass(2_000);
+  await cluster.until(cluster.launch(4));
+  await cluster.pass(2_000);
+  expect(await cluster.read()).toBe('a b');
+});
+
+test.each([
+  ['KafkaJS, which has written,', (client: OldClient) => client.write('a'), true],
+  ['KafkaJS, which has read,', (client: OldClient) => client.beginFetch([0], { maxWaitMs: 0 })(), true],
+  ['Java 2.0', (client: OldClient) => client.beginFetch([0], { maxWaitMs: 0 }, 8)(), false],
+])(
+  'when its gateway stops, %s is told of a partition without a leader only if it can go on',
+  async (_name, use, isHidden) => {
+    const cluster = await MovingCluster.with([[1], [4]], { nodeIds: [1, 2, 3, 4] });
+    const client = await connectVia(cluster, 4);
+    await use(client);
+    await cluster.stop(2);
+    await cluster.until(cluster.launch(2));
+    await cluster.pass(1_000);
+    await use(client);
+    await cluster.stop(4);
+    await cluster.pass(1_000);
+    const refreshing = await OldClient.connect(cluster, 2);
+    refreshing.client.clientId = client.client.clientId;
+    const [gatewayId, other] = await refreshing.leaderIds();
+    expect([gatewayId! > 0, other]).toEqual([true, isHidden ? gatewayId : -1]);
+  },
+);
+
+test('a leader with a stalled disk still serves reads', async () => {
+  const cluster = await MovingCluster.with([[4], [4]], { nodeIds: [1, 2, 3, 4] });
+  const client = await connectVia(cluster, 2);
+  await client.write('a');
+  await stallDisk(cluster, client);
+  expect(fetched(await client.beginFetch([0])())).toEqual(['a']);
+});
 
 test('a batch with acks 0 waits for a stalled disk', async () => {
   const cluster = await MovingCluster.with([[4], [4]], { nodeIds: [1, 2, 3, 4] });
