@@ -33,7 +33,7 @@ export class LongPolls implements Workaround {
   }
 
   readonly #fetch: Wrapper<FetchRequest> = (inner, request, context) => {
-    const endsEarly = this.#maybeYield(request, context, this.#loops.fetchesAgain(request, context));
+    const endsEarly = this.#maybeYield(request, context, this.#loops.isDefaultFetch(request, context));
     if (!endsEarly || !this.#isFast) return inner.handle(request, context);
     let position = 0;
     for (const { partitions } of request.topics)
@@ -42,7 +42,7 @@ export class LongPolls implements Workaround {
   };
 
   readonly #shareFetch: Wrapper<ShareFetchRequest> = (inner, request, context) => {
-    const endsEarly = this.#maybeYield(request, context, this.#loops.isShareConsumer(context));
+    const endsEarly = this.#maybeYield(request, context, this.#loops.isDefaultShareFetch(request, context));
     if (!endsEarly || !this.#isFast) return inner.handle(request, context);
     let position = 0;
     for (const { partitions } of request.topics)
@@ -51,8 +51,8 @@ export class LongPolls implements Workaround {
   };
 
   /** Returns whether the poll may end early. A client with a larger `minBytes` wants batches, which that would change. */
-  #maybeYield({ minBytes }: Poll, context: RequestContext, isInLoop: boolean): boolean {
-    const endsEarly = isInLoop && minBytes <= 1;
+  #maybeYield({ minBytes }: Poll, context: RequestContext, isDefault: boolean): boolean {
+    const endsEarly = isDefault && minBytes <= 1;
     const yieldsTo = this.#loops.hasOneFetcher(context) ? 'any request' : 'other APIs';
     context.connection.pollYieldsTo = endsEarly ? yieldsTo : undefined;
     return endsEarly;

@@ -1,5 +1,6 @@
 import {
   ApiVersionsRequest,
+  ApiVersionsResponse,
   FetchRequest,
   FetchResponse,
   type Fields,
@@ -8,10 +9,13 @@ import {
   type Message,
   MetadataRequest,
   OffsetCommitRequest,
+  ShareFetchRequest,
+  ShareFetchResponse,
   SyncGroupRequest,
 } from '../../../../protocol';
 import { startGroupBroker } from '../../../support/groups';
 import { decodeReply, elapse, elapseUntil } from '../../../support/memory-client';
+import { ShareMember, startShareBroker } from '../../../support/share-groups';
 import { batch, createTopic, produceTo } from '../../../support/topics';
 
 const WAIT_MS = 5_000;
@@ -57,17 +61,11 @@ async function site(timing = 'fast') {
 }
 
 test.each<[string, number, Fetch, number]>([
-  [JAVA, 17, {}, 100],
-  [JAVA, 17, { minBytes: 2 }, WAIT_MS],
+  [JAVA, 17, { maxWaitMs: 500, minBytes: 2 }, 500],
   [JAVA, 17, { maxWaitMs: 50 }, 0],
-  ['confluent-kafka-python', 16, {}, 100],
-  ['aiokafka', 11, {}, 100],
-  ['kgo', 17, { sessionEpoch: 0 }, 100],
   ['kgo', 17, {}, WAIT_MS],
-  ['sarama', 11, { maxWaitMs: 500 }, 100],
   ['sarama', 11, { maxWaitMs: 500, sessionEpoch: 0 }, 500],
   ['sarama', 4, { maxWaitMs: 500 }, 500],
-  ['sarama', 11, {}, WAIT_MS],
   ['unknown', 17, { sessionEpoch: 0 }, WAIT_MS],
   ['', 17, { sessionEpoch: 0 }, WAIT_MS],
   ['', 11, {}, WAIT_MS],
@@ -77,9 +75,58 @@ test.each<[string, number, Fetch, number]>([
   expect(await (await connect(software)).fetch(version, body)).toBe(expectedMs);
 });
 
+test.each<[string, number, Fetch, number]>([
+  [JAVA, 17, {}, 500],
+  ['confluent-kafka-python', 16, {}, 500],
+  ['kafka-python', 11, {}, 500],
+  ['aiokafka', 11, {}, 500],
+  ['sarama', 11, {}, 500],
+  ['kgo', 17, { sessionEpoch: 0 }, 5_000],
+  ['', 11, {}, 5_000],
+])(
+  'of the polls of "%s" in v%d with %j, only that of %d ms ends early',
+  async (software, version, body, defaultMs) => {
+    const { connect } = await site();
+    await (await connect()).request(MetadataRequest, 6, { topics: [] });
+    for (const maxWaitMs of [300, 500, 600, 3_000, 5_000, 6_000]) {
+      const { fetch, request, sendFetch } = await connect(software);
+      const isDefault = maxWaitMs === defaultMs;
+      expect(await fetch(version, { ...body, maxWaitMs })).toBe(isDefault ? 100 : maxWaitMs);
+      sendFetch(version, { ...body, maxWaitMs });
+      expect(await request(MetadataRequest, 9, { topics: [] })).toBe(isDefault ? 0 : maxWaitMs);
+    }
+  },
+);
+
+test.each([
+  [500, 100],
+  [3_000, 3_000],
+])('a share consumer that asks for %d ms waits for %d ms', async (maxWaitMs, expectedMs) => {
+  const broker = await startShareBroker({ 'client.timing': 'fast' });
+  const topicId = await createTopic(broker, 't');
+  await broker.request(ApiVersionsRequest, ApiVersionsResponse, 3, {
+    clientSoftwareName: JAVA,
+    clientSoftwareVersion: '1',
+  });
+  await ShareMember.join(broker, 'm');
+  const startMs = broker.world.scheduler.nowMs;
+  await broker.request(ShareFetchRequest, ShareFetchResponse, 1, {
+    groupId: 'g',
+    memberId: 'm',
+    shareSessionEpoch: 0,
+    maxWaitMs,
+    minBytes: 1,
+    maxRecords: 10,
+    batchSize: 10,
+    topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }],
+    forgottenTopicsData: [],
+  });
+  expect(Math.floor((broker.world.scheduler.nowMs - startMs) / 100) * 100).toBe(expectedMs);
+});
+
 test("with Kafka's timing, a poll takes as long as the client asks", async () => {
   const { connect } = await site('kafka');
-  expect(await (await connect(JAVA)).fetch(17)).toBe(WAIT_MS);
+  expect(await (await connect(JAVA)).fetch(17, { maxWaitMs: 500 })).toBe(500);
 });
 
 test('KafkaJS is recognized by its other connections', async () => {
@@ -87,6 +134,14 @@ test('KafkaJS is recognized by its other connections', async () => {
   const [other, fetcher] = [await connect(), await connect()];
   await other.request(MetadataRequest, 6, { topics: [] });
   expect([await fetcher.fetch(11), await fetcher.fetch(17, { sessionEpoch: 0 })]).toEqual([100, WAIT_MS]);
+});
+
+test.each([0, 1])('kafka-go is not taken for KafkaJS if its connection %d has greeted', async (index) => {
+  const { connect } = await site();
+  const both = [await connect(), await connect()] as const;
+  await both[index]!.request(ApiVersionsRequest, 0, {});
+  await both[0].request(MetadataRequest, 6, { topics: [] });
+  expect(await both[1].fetch(11)).toBe(WAIT_MS);
 });
 
 test('a member that fetches like @platformatic/kafka keeps its wait, because its stream may count fetches', async () => {
@@ -98,13 +153,14 @@ test('a member that fetches like @platformatic/kafka keeps its wait, because its
 
 test('the waits grow back within a minute of silence, and are short again after a record', async () => {
   const { broker, connect } = await site();
-  const { fetch } = await connect(JAVA);
+  const { fetch, request } = await connect();
+  await request(MetadataRequest, 6, { topics: [] });
   const waits = new Set<number>();
   for (const untilMs = broker.world.scheduler.nowMs + 60_000; broker.world.scheduler.nowMs < untilMs;)
-    waits.add(await fetch(17));
+    waits.add(await fetch(11));
   expect([...waits]).toEqual([100, 200, 400, 800, 1_600, 3_200, WAIT_MS]);
   await produceTo(broker, 't', batch(['a']));
-  expect([await fetch(17), await fetch(17, { offset: 1 })]).toEqual([0, 100]);
+  expect([await fetch(11), await fetch(11, { offset: 1 })]).toEqual([0, 100]);
 });
 
 describe('a poll of kafka-go', () => {
