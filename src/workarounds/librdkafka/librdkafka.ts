@@ -1,6 +1,6 @@
 /**
  * Tells `AwaitedOffsets` when librdkafka announces the offsets of a transaction, and when they reach their group. Also keeps its
- * group members from missing an assignment.
+ * group members from timing out early, and from missing an assignment.
  */
 import {
   type AddOffsetsToTxnRequest,
@@ -17,8 +17,6 @@ import type { Partition } from '../../partition/types';
 import { isLibrdkafka } from '../../telemetry/client-software';
 import { mapResponse, type Workaround, type Wrapper, wrapped } from '../workaround';
 import { AwaitedOffsets, awaitsOffsetsOf, type Transactions } from './awaited-offsets';
-
-const HEARTBEAT_INTERVAL_MS_MIN = 500;
 
 export class LibrdkafkaWorkaround implements Workaround {
   readonly #awaited: AwaitedOffsets;
@@ -80,8 +78,9 @@ const txnOffsetCommit: Wrapper<TxnOffsetCommitRequest> = (inner, request, contex
 };
 
 /**
- * librdkafka takes the interval as the timeout of its next heartbeat, and drops the connection if a busy broker misses that. It also
- * discards a response that arrives while it unsubscribes. In neither case does it ask for its assignment again.
+ * librdkafka takes the interval as the timeout of its next heartbeat. If that is slow, or waits behind a slow commit, it drops the
+ * connection with all its requests. So its interval is never shortened. It also discards a response that arrives while it
+ * unsubscribes. In neither case does it ask for its assignment again.
  */
 const heartbeat =
   (
@@ -92,11 +91,8 @@ const heartbeat =
     const handled = inner.handle(request, { ...context, needsAssignment: true });
     const { config, metadata } = context.broker;
     const settings = { config, image: () => metadata.image };
-    const usualMs = groupSetting(settings, request.groupId, `${type}.heartbeat.interval.ms`);
-    const heartbeatIntervalMs = Math.min(usualMs, HEARTBEAT_INTERVAL_MS_MIN);
+    const heartbeatIntervalMs = groupSetting(settings, request.groupId, `${type}.heartbeat.interval.ms`);
     return mapResponse(handled, (response) =>
-      response.heartbeatIntervalMs > 0 && response.heartbeatIntervalMs < heartbeatIntervalMs
-        ? { ...response, heartbeatIntervalMs }
-        : response,
+      response.heartbeatIntervalMs > 0 ? { ...response, heartbeatIntervalMs } : response,
     );
   };

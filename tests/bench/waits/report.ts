@@ -22,7 +22,6 @@ const TARGETS: readonly (readonly [string, (row: Row) => boolean, number])[] = [
   ['without kafka-go', ({ client }) => client !== 'kafka-go', 1],
   ['a round trip of KafkaJS', is('kafkajs', 'round trip'), 1 / 10],
   ["a rebalance of Java's consumer protocol", is('java-consumer', 'rebalance'), 1 / 5],
-  ["a rebalance of librdkafka's consumer protocol", is('librdkafka-consumer', 'rebalance'), 1 / 5],
   ['a share consumer', is('java-consumer', 'share'), 1 / 5],
   ['Streams with its own protocol', is('java-consumer', 'streams'), 1 / 5],
 ];

@@ -102,7 +102,8 @@ describe('the heartbeat interval', () => {
   test.each([
     [{}, 'other', 5_000, 500],
     [FAST, 'other', 100, 100],
-    [FAST, 'librdkafka', 500, 500],
+    [{}, 'librdkafka', 5_000, 5_000],
+    [FAST, 'librdkafka', 5_000, 5_000],
     [{ ...FAST, 'group.consumer.heartbeat.interval.ms': '6000' }, 'other', 6_000, 6_000],
     [{ ...FAST, 'group.consumer.min.heartbeat.interval.ms': '3000' }, 'other', 5_000, 5_000],
     [{ ...FAST, 'group.consumer.heartbeat.interval.ms': '50' }, 'librdkafka', 50, 50],

@@ -35,12 +35,14 @@ class Member {
     const owned = this.#mustAcknowledge
       ? { topicPartitions: [{ topicId, partitions: [...partitions] }] }
       : {};
-    const { assignment, errorCode, memberEpoch } = await this.broker.request(
+    const { assignment, errorCode, heartbeatIntervalMs, memberEpoch } = await this.broker.request(
       ConsumerGroupHeartbeatRequest,
       ConsumerGroupHeartbeatResponse,
       1,
       { groupId: 'g', memberId, memberEpoch: this.#epoch, ...(this.#epoch === 0 ? joining : owned) },
     );
+    // The interval is also a timeout, in every state of the member.
+    if (errorCode === ErrorCode.NONE) expect(heartbeatIntervalMs).toBe(5_000);
     if (isLost) return;
     if (errorCode !== ErrorCode.NONE) expect(errorCode).toBe(ErrorCode.FENCED_MEMBER_EPOCH);
     this.#epoch = memberEpoch;
