@@ -1,7 +1,7 @@
 /** Finds consumers that wait on an empty topic, because the records go to one with a misspelt or a longer name. */
-import type { ListOffsetsResponse, MetadataResponse } from '../../../protocol';
+import { ErrorCode, type ListOffsetsResponse, type MetadataResponse } from '../../../protocol';
 import type { RequestContext } from '../../handlers/common/handler';
-import type { MetadataImage, TopicImage } from '../../metadata/types';
+import type { CreatedTopic, MetadataImage, TopicImage } from '../../metadata/types';
 import { isOwnClient } from './clients';
 import { isSameClient, type Observer, onlyClient, remember, type Watch } from './observer';
 import { containingTopics, endsAlike, similarTopics } from './similar-topics';
@@ -10,6 +10,8 @@ import { containingTopics, endsAlike, similarTopics } from './similar-topics';
 const WATCHED_MS = 3_600_000;
 const LASTING_MS = 3_000;
 const TOPICS_PER_ROUND_MAX = 20;
+
+type WithCreations = MetadataResponse & { readonly creations?: Promise<readonly CreatedTopic[]> };
 
 interface Candidates {
   readonly misspelt: readonly TopicImage[];
@@ -27,10 +29,11 @@ export class TopicObserver implements Observer {
   constructor(private readonly watch: Watch) {}
 
   readonly requests = {
-    Metadata: (_request: unknown, { topics }: MetadataResponse, { broker }: RequestContext): void => {
-      for (const topic of topics)
-        if ('createdId' in topic)
-          remember(this.#created, topic.createdId as string, broker.host.monotonic.nowMs());
+    Metadata: (_request: unknown, response: WithCreations, { broker }: RequestContext): void => {
+      void response.creations?.then((results) => {
+        for (const { errorCode, topicId } of results)
+          if (errorCode === ErrorCode.NONE) remember(this.#created, topicId, broker.host.monotonic.nowMs());
+      });
     },
     ListOffsets: (_request: unknown, { topics }: ListOffsetsResponse, context: RequestContext): void => {
       const { broker, connection } = context;

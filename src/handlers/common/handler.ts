@@ -41,6 +41,7 @@ import type { FetchSessions } from '../fetch/fetch-sessions';
 import type { PendingResponse } from './pending-response';
 import type { RejectedBatches } from './rejected-batches';
 import type { RequestOrder } from './request-order';
+import type { UnseenTopics } from './unseen-topics';
 
 export interface RequestHeader {
   readonly apiKey: number;
@@ -140,6 +141,7 @@ export interface BrokerServices {
   metadataSnapshot(): Iterable<MetadataRecord>;
   readonly fetchMemory: FetchMemory;
   readonly fetchSessions: FetchSessions;
+  readonly unseenTopics: UnseenTopics;
   readonly rejectedBatches: RejectedBatches;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;

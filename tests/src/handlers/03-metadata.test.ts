@@ -1,6 +1,14 @@
-import { ErrorCode, errorName, MetadataRequest, MetadataResponse, zeroUuid } from '../../../protocol';
+import {
+  DeleteTopicsRequest,
+  DeleteTopicsResponse,
+  ErrorCode,
+  errorName,
+  MetadataRequest,
+  MetadataResponse,
+  zeroUuid,
+} from '../../../protocol';
 import { ClusterWorld } from '../../support/cluster-world';
-import { decodeReply, elapseUntil, MemoryClient } from '../../support/memory-client';
+import { decodeReply, elapse, elapseUntil, MemoryClient } from '../../support/memory-client';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
 
@@ -236,10 +244,34 @@ test.each([
   ['3.2', ErrorCode.LEADER_NOT_AVAILABLE],
   ['3.3', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
   ['4.4', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-])('as Kafka %s, only the next response has an automatically created topic', async (release, errorCode) => {
+])('as Kafka %s, an automatically created topic is missing at first', async (release, errorCode) => {
   broker = await startSimulatedBroker({ 'as.version': release });
   await createTopic(broker, 'old');
   const topics = [{ name: 'old' }, { name: 'new' }];
-  expect((await request(9, topics)).topics).toMatchObject([{ errorCode: 0 }, { errorCode, partitions: [] }]);
+  const missing = [{ errorCode: 0 }, { errorCode, partitions: [] }];
+  expect((await request(9, topics)).topics).toMatchObject(missing);
+  const { metadata } = broker.broker.services;
+  await elapseUntil(broker.world, () => metadata.image.topicsByName.has('new'));
+  // librdkafka repeats the request of one look-up on another connection.
+  await broker.reconnect('127.0.0.2');
+  expect((await request(9, topics)).topics).toMatchObject(missing);
+  await elapse(broker.world, 250);
   expect((await request(9, topics)).topics).toMatchObject([{ errorCode: 0 }, { errorCode: 0 }]);
+});
+
+test('as Kafka, a topic that replaces an automatically created one is there at once', async () => {
+  broker = await startSimulatedBroker({ 'as.version': '4.4' });
+  await request(9, [{ name: 't' }]);
+  await elapse(broker.world, 50);
+  await broker.request(DeleteTopicsRequest, DeleteTopicsResponse, 5, { topicNames: ['t'], timeoutMs: 1_000 });
+  await createTopic(broker, 't');
+  expect((await request(9, [{ name: 't' }])).topics).toMatchObject([{ errorCode: 0 }]);
+});
+
+test('as Kafka, the response does not wait for a slow creation', async () => {
+  broker = await startSimulatedBroker({ 'as.version': '4.4' });
+  broker.machine.disk.faults.isStalled = true;
+  const startMs = broker.world.scheduler.nowMs;
+  await request(9, [{ name: 't' }]);
+  expect(broker.world.scheduler.nowMs - startMs).toBeLessThan(100);
 });

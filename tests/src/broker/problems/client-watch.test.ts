@@ -215,11 +215,12 @@ test('a start at the end is found although coordinator and leader are different 
 });
 
 test.each([
-  ['orders', 'ordres', 1],
-  ['orders-1', 'orders-2', 0],
-  ['orders', 'payments', 0],
-])('beside %s, a consumer waits on the automatically created %s', async (filled, empty, count) => {
-  broker = await startSimulatedBroker();
+  ['orders', 'ordres', 1, {}],
+  ['orders', 'ordres', 1, { 'as.version': '4.4' }],
+  ['orders-1', 'orders-2', 0, {}],
+  ['orders', 'payments', 0, {}],
+])('beside %s, a consumer waits on the automatically created %s', async (filled, empty, count, settings) => {
+  broker = await startSimulatedBroker(settings);
   await createTopic(broker, filled);
   await produceTo(broker, filled, batch(['a']));
   await lookUp(empty);
