@@ -165,16 +165,18 @@ test('a request without topics closes the connection', async () => {
 
 test('no batch is repeated or started for a client that has gone, and will send it again', async () => {
   const cluster = await start();
-  // With a quota, the last request waits until the large ones have ended.
-  await setQuota(cluster, { producer_byte_rate: 1e9 });
-  const producer = await OldClient.connect(cluster, 4);
-  await producer.write('a');
-  cluster.crash(1);
-  for (const text of ['b'.repeat(600_000), 'c'.repeat(600_000), 'd']) producer.send(text);
-  await cluster.pass(100);
+  const [producer, other] = [await OldClient.connect(cluster, 4), await OldClient.connect(cluster, 1)];
+  await other.write('a', { producer: '7/0/0' });
+  // The first batch waits for its predecessor, and the second for the first.
+  producer.send('c', { producer: '7/0/2' });
+  await cluster.pass(50);
+  producer.send('d');
+  await cluster.pass(50);
   producer.client.reset();
+  await cluster.pass(50);
+  await other.write('b', { producer: '7/0/1' });
   await cluster.pass(2_000);
-  expect(await cluster.read()).toBe('a');
+  expect(await cluster.read()).toBe('a b');
 });
 
 test.each([1, 2, 3])(
