@@ -168,10 +168,16 @@ export const LARGE_ROW: Steps<SqlSource> = {
 };
 
 export const SHARED_SERVER_ID: Steps = {
-  async 'a shared server id is named, and repaired as explain says'(pipeline) {
+  async 'a shared server id is refused by apply, named, and repaired as explain says'(pipeline) {
     const { site, source } = pipeline;
     const { events, shop } = source.connectors;
-    await site.apply('shop', { ...shop, 'database.server.id': events!['database.server.id']! }, '');
+    const shared = { ...shop, 'database.server.id': events!['database.server.id']! };
+    await assert.rejects(site.apply('shop', shared, ''), /connector events has the same one/);
+    await fetch(site.localized('http://localhost:8083/connectors/shop/config'), {
+      method: 'PUT',
+      headers: { 'content-type': 'application/json' },
+      body: site.localized(JSON.stringify(shared)),
+    });
     await site.untilExplained(1, /same database.server.id as connector events/);
     await site.apply('shop', shop!);
     await site.shellOk('pyralog connector restart events --wait');

@@ -17,6 +17,7 @@ export const OWN_CODES: Readonly<Record<string, Readonly<Record<string, string>>
     'connector-stopped': 'A connector or one of its tasks has failed, or no worker runs it.',
     'connector-topic-differs': 'A topic lacks the settings that its source connector asks for.',
     'duplicate-server-id': 'Connectors of one MySQL or MariaDB server have the same database.server.id.',
+    'duplicate-slot': 'Connectors of one PostgreSQL server have the same slot.name.',
     'schema-history-at-risk':
       "The topic of Debezium's schema history is compacted, or limited in time or size.",
     'schema-history-lost': "Debezium's schema history is missing or incomplete.",
@@ -38,7 +39,8 @@ export const OWN_CODES: Readonly<Record<string, Readonly<Record<string, string>>
     'expired-on-arrival': 'Records have timestamps so old that retention deletes them at once.',
     'frequent-rebalances': 'A group keeps rebalancing.',
     'group-behind': 'A group with members has not read a record that is more than an hour old.',
-    'group-stopped': 'All members have left a group in the last day, and records wait for it.',
+    'group-stopped':
+      'All members have left a group in the last day, and records wait for it. It is a problem if more arrive.',
     'group-timed-out': 'The last member of a group has timed out, and records wait for it.',
     'idle-members': 'A group has more members than partitions.',
     'member-delays-rebalance': 'A rebalance waits for a connected member that has not joined it.',

@@ -20,6 +20,7 @@ import {
   type Setting,
 } from '../../client/admin/topics';
 import { applyTrim, checkTrim, planTrim } from '../../client/admin/trim';
+import { deletionRefusalOf } from '../../client/cdc/source-topics';
 import type { Cluster, Topic } from '../../client/cluster';
 import { check, ResponseError } from '../../client/errors';
 import { topicKeyByName } from '../../config/topic-keys';
@@ -98,8 +99,12 @@ export function topicCommand(command: Argv): Argv {
     .command(
       'delete <name...>',
       'Delete topics with all their records',
-      (own) => names(own).option('dry-run', dryRunOption),
-      (argv) => inSession(argv, (session) => remove(session, argv.name, argv.dryRun)),
+      (own) =>
+        names(own).option('dry-run', dryRunOption).option('accept-loss', {
+          type: 'boolean',
+          describe: 'Delete a topic even if a source connector writes to it',
+        }),
+      (argv) => inSession(argv, (session) => remove(session, argv.name, argv.dryRun, argv.acceptLoss)),
     )
     .command(
       'alter <name...>',
@@ -423,8 +428,15 @@ async function countRecords(cluster: Cluster, { name: topic, partitions }: Topic
     : null;
 }
 
-async function remove(session: Session, names: readonly string[], isDryRun = false): Promise<void> {
+async function remove(
+  session: Session,
+  names: readonly string[],
+  isDryRun = false,
+  acceptsLoss = false,
+): Promise<void> {
   const { cluster } = session;
+  const refusal = acceptsLoss ? null : await deletionRefusalOf(cluster, names, { known: new Map() });
+  if (refusal !== null) throw new ArgumentError(refusal);
   const { topics } = await cluster.describe(names);
   const counts = new Map<string, { partitions: number; records: number | null }>();
   for (const topic of topics)

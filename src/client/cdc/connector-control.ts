@@ -1,5 +1,6 @@
 /** Changes connectors through Connect's REST API, for the command line and the console. The caller checks permissions. */
 import { suggestedCommand } from '../../text/command-line';
+import { visibleName } from '../../text/printable';
 import { type Connect, ConnectError, invalid, pause, requestConnect, shownMessage } from './connect-api';
 import {
   type ConnectorFile,
@@ -7,7 +8,7 @@ import {
   withoutNulls,
   withStoredSecrets,
 } from './connector-settings';
-import { snapshotRefusalOf } from './source-classes';
+import { resourceOf, snapshotRefusalOf } from './source-classes';
 
 export const ACTIONS = {
   pause: ['PUT', 'pause'],
@@ -83,6 +84,30 @@ async function validate(connect: Connect, body: StoredSettings): Promise<void> {
   if (lines.length > 0) throw invalid(['Connect has rejected the settings.', ...lines].join('\n'));
 }
 
+/** Debezium accepts such settings, and the connectors then take changes or connections from each other. */
+async function refuseSharedResource(
+  connect: Connect,
+  settings: StoredSettings,
+  stored: StoredSettings = {},
+): Promise<void> {
+  const wanted = resourceOf(settings, 'RUNNING');
+  if (wanted === null || wanted.id === resourceOf(stored, 'RUNNING')?.id) return;
+  type Expanded = { readonly info?: { readonly config?: StoredSettings }; readonly status?: Status };
+  const all = await requestConnect<Record<string, Expanded>>(
+    connect,
+    'GET',
+    '/connectors?expand=info&expand=status',
+  );
+  for (const [name, { info, status } = {}] of Object.entries(all ?? {}))
+    if (
+      name !== settings.name &&
+      resourceOf(info?.config ?? null, status?.connector?.state ?? '')?.id === wanted.id
+    )
+      throw invalid(
+        `${wanted.key}: connector ${visibleName(name)} has the same one on that server. Give each connector its own. If this one replaces the other, delete that first.`,
+      );
+}
+
 export function nameIn(settings: StoredSettings): string {
   const name = settings.name ?? '';
   if (name === '') throw invalid('name: it is missing; add a setting such as "name": "shop"');
@@ -96,6 +121,7 @@ export function nameIn(settings: StoredSettings): string {
 export async function create(connect: Connect, { initialState, settings }: ConnectorFile): Promise<string> {
   const config = withStoredSecrets(settings, {});
   const name = nameIn(config);
+  await refuseSharedResource(connect, config);
   await validate(connect, config);
   // Unlike PUT, this never replaces a connector.
   await requestConnect(connect, 'POST', '/connectors', {
@@ -112,6 +138,7 @@ export async function update(
   stored: StoredSettings,
 ): Promise<void> {
   const body = { ...withStoredSecrets(edited, stored), name };
+  await refuseSharedResource(connect, body, stored);
   await validate(connect, body);
   await requestConnect(connect, 'PUT', `${pathOf(name)}/config`, { body, settings: withoutNulls(body) });
 }

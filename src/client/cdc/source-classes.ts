@@ -2,6 +2,7 @@
  * What each known class of source connector can do, according to its source code. Advice that deletes a position or a
  * topic must rest on this table, because the same step repairs one connector and loses the changes of another.
  */
+import { canonicalHost } from '../../base/loopback';
 import type { SourcePosition } from './connect-state';
 
 type Config = Readonly<Record<string, string | null>>;
@@ -17,9 +18,19 @@ export interface SourceClass {
   snapshotGap(config: Config): string | null;
   /** It cannot restart without its whole schema history. */
   readonly needsHistory: boolean;
-  /** It connects as a replica, and its database admits only one for each `database.server.id`. */
-  readonly isReplica?: boolean;
+  readonly resource?: OwnResource | undefined;
 }
+
+/** What a connector needs for itself on its database server. */
+interface OwnResource {
+  /** The setting that names it. */
+  readonly key: 'slot.name' | 'database.server.id';
+  readonly defaultName: string;
+  readonly defaultPort: string;
+}
+
+const SLOT: OwnResource = { key: 'slot.name', defaultName: 'debezium', defaultPort: '5432' };
+const SERVER_ID: OwnResource = { key: 'database.server.id', defaultName: '', defaultPort: '3306' };
 
 /** With any other `snapshot.mode`, Debezium may skip to the end of the database's log instead of reading the rows. */
 const READING_MODES: readonly string[] = ['initial', 'initial_only', 'always', 'when_needed'];
@@ -49,11 +60,12 @@ function filterGap(config: Config, filters: readonly string[]): string | null {
 
 const debezium = (
   name: string,
-  { needsHistory = false, keepsLog = true, isReplica = false },
+  { needsHistory = false, keepsLog = true },
+  resource?: OwnResource,
 ): SourceClass => ({
   className: `io.debezium.connector.${name}Connector`,
   needsHistory,
-  isReplica,
+  resource,
   replays(config) {
     const mode = snapshotModeOf(config);
     const adapter = settingOf(config, 'database.connection.adapter').toLowerCase();
@@ -68,7 +80,7 @@ const debezium = (
       : `With snapshot.mode=${snapshotModeOf(config)}, it may not read the rows again. Set snapshot.mode=initial first.`,
 });
 
-export const POSTGRES = debezium('postgresql.Postgres', { keepsLog: false });
+export const POSTGRES = debezium('postgresql.Postgres', { keepsLog: false }, SLOT);
 
 const MONGODB: SourceClass = {
   className: 'com.mongodb.kafka.connect.MongoSourceConnector',
@@ -88,8 +100,8 @@ const MONGODB: SourceClass = {
 
 const SOURCE_CLASSES: readonly SourceClass[] = [
   POSTGRES,
-  debezium('mysql.MySql', { needsHistory: true, isReplica: true }),
-  debezium('mariadb.MariaDb', { needsHistory: true, isReplica: true }),
+  debezium('mysql.MySql', { needsHistory: true }, SERVER_ID),
+  debezium('mariadb.MariaDb', { needsHistory: true }, SERVER_ID),
   debezium('sqlserver.SqlServer', { needsHistory: true }),
   debezium('oracle.Oracle', { needsHistory: true }),
   debezium('mongodb.MongoDb', {}),
@@ -109,6 +121,20 @@ export function sourceClassOf(config: Config | null): SourceClass | null {
   const isNamed = ({ className }: SourceClass): boolean =>
     className === name || [name, `${name}Connector`].includes(className.split('.').at(-1)!);
   return SOURCE_CLASSES.find(isNamed) ?? null;
+}
+
+/**
+ * The resource that a connector takes, with an `id` that is equal for the connectors of one Connect cluster that would share it.
+ * null if it takes none. A slot keeps the changes of a stopped connector, whereas a server id is free meanwhile.
+ */
+export function resourceOf(config: Config | null, state: string) {
+  const resource = sourceClassOf(config)?.resource;
+  if (config === null || resource === undefined || snapshotModeOf(config) === 'initial_only') return null;
+  const { defaultName, defaultPort, key } = resource;
+  const [host, name] = [settingOf(config, 'database.hostname'), settingOf(config, key) || defaultName];
+  if (host === '' || name === '' || (state === 'STOPPED' && resource !== SLOT)) return null;
+  const port = settingOf(config, 'database.port') || defaultPort;
+  return { key, id: JSON.stringify([key, canonicalHost(host), port, name]) };
 }
 
 export const isDebezium = (config: Config | null): boolean =>

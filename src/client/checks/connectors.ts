@@ -10,7 +10,7 @@ import { checkCapturedTables } from './captured-tables';
 import type { Check, Finding } from './check';
 import { checkConnectorTopics } from './connector-topics';
 import { checkSchemaHistories, historyRemedyOf } from './schema-history';
-import { checkServerIds } from './server-ids';
+import { checkSharedResources } from './shared-resources';
 
 /** The words of Debezium and of MongoDB when the database's log no longer reaches back to the connector's position. */
 const LOST_POSITION = /no longer available on the server|ChangeStreamHistoryLost/;
@@ -116,7 +116,7 @@ export async function checkConnectors(check: Check): Promise<void> {
   if ([...options.known.values()].some(Boolean)) for (const problem of problems) check.skipped(problem);
   else if (workers.length > 0)
     check.skipped("The connectors were not checked, because Connect's topics could not be read.");
-  checkServerIds(check, connectors);
+  checkSharedResources(check, connectors);
   for (const connector of connectors)
     for (const finding of findingsOf(connector, await silenceCauseOf(check, connector))) check.found(finding);
   for (const { name } of connectors.filter(mayHideOutage))

@@ -11,7 +11,9 @@ import { aboutGroup } from './groups';
 
 const DAY_MS = 24 * 3_600_000;
 /** Each costs several requests. */
-const GROUPS_MAX = { timedOut: 100, left: 20 };
+const GROUPS_MAX = 100;
+/** A consumer that is being restarted is back by then. */
+const RESTART_MS = 30_000;
 const PARTITIONS_MAX = 10;
 
 const committedRanges = ({ unread }: GroupReport): LogRange[] =>
@@ -32,43 +34,58 @@ async function uncommittedRanges({ cluster }: Check, { group, topics }: GroupRep
     .filter(({ startOffset }) => startOffset >= 0);
 }
 
-/** A topic in which one of the ranges has more than markers; null if there is none. */
-async function topicWithRecords({ cluster, options }: Check, ranges: readonly LogRange[]) {
+/** A range that has more than markers, with the time of its first record if that is known; null if there is none. */
+async function rangeWithRecords({ cluster, options }: Check, ranges: readonly LogRange[]) {
   const findFirst = firstRecordFinder(cluster);
   for (const range of ranges
     .filter(({ topic }) => options.mayRead?.(topic) !== false)
     .slice(0, PARTITIONS_MAX)) {
     await options.beforeReading?.();
-    if ((await findFirst(range)) !== 'none') return range.topic;
+    const first = await findFirst(range);
+    if (first !== 'none') return { ...range, timestamp: first?.timestamp };
   }
   return null;
 }
 
 async function checkTimedOut(check: Check, report: GroupReport, timeout: LastTimeout): Promise<void> {
-  const topic =
-    (await topicWithRecords(check, committedRanges(report))) ??
-    (await topicWithRecords(check, await uncommittedRanges(check, report, timeout)));
-  if (topic === null) return;
+  const range =
+    (await rangeWithRecords(check, committedRanges(report))) ??
+    (await rangeWithRecords(check, await uncommittedRanges(check, report, timeout)));
+  if (range === null) return;
   const deletion = ['group delete', [report.group]] as const;
   check.found({
     ...aboutGroup(report.group, ''),
     code: 'group-timed-out',
-    cause: `Records wait for the group in topic ${topic}, but it has no members. The last one was removed at ${new Date(timeout.atMs).toISOString()}, because ${departureReason(timeout)}. It has crashed, hangs, or was stopped without closing its consumer.`,
+    cause: `Records wait for the group in topic ${range.topic}, but it has no members. The last one was removed at ${new Date(timeout.atMs).toISOString()}, because ${departureReason(timeout)}. It has crashed, hangs, or was stopped without closing its consumer.`,
     remedy: `Look for the cause in the application's log, and start it again. Only if the group will never be used again, delete it with its offsets: ${suggestedCommand(...deletion) ?? 'pyralog group delete --help'}`,
     commands: [deletion],
   });
 }
 
-/** Only a note, because the consumers may have finished their work. */
-async function checkLeft(check: Check, report: GroupReport): Promise<void> {
-  const topic = await topicWithRecords(check, committedRanges(report).slice(0, 1));
-  if (topic !== null)
-    check.found({
-      ...aboutGroup(report.group, 'Start its consumers. To see why they left, run:'),
-      code: 'group-stopped',
-      severity: 'note',
-      cause: `All members have left the group, and records wait for it in topic ${topic}.`,
-    });
+/**
+ * KafkaJS leaves its group in order when its handler has thrown, so a crash looks like finished work. Only records that keep
+ * arriving tell them apart. A consumer that crashes again after each restart has always left a moment ago.
+ */
+async function checkLeft(check: Check, report: GroupReport, leftMs: number): Promise<void> {
+  const ranges = committedRanges(report);
+  const range = await rangeWithRecords(check, ranges);
+  if (range === null) return;
+  const dueMs = check.options.nowMs - RESTART_MS;
+  const isOverdue = (range.timestamp ?? dueMs) < dueMs && !report.group.startsWith('console-consumer-');
+  const arrivals = isOverdue
+    ? await availableOffsets(check.cluster, ranges, Math.floor(Math.min(leftMs, dueMs)))
+    : [];
+  const keepsArriving = [...arrivals.values()].some((offset) => offset >= 0);
+  const position = `topic ${range.topic}, from offset ${range.startOffset} of partition ${range.partition}`;
+  check.found({
+    ...aboutGroup(
+      report.group,
+      'If the application has crashed, look in its log for the record that it fails on. Start its consumers. For a job that runs only at times, silence this code. To see why they left, run:',
+    ),
+    code: 'group-stopped',
+    severity: keepsArriving ? 'warning' : 'note',
+    cause: `All members have left the group, and records wait for it in ${position}.${keepsArriving ? ' More have arrived since.' : ''}`,
+  });
 }
 
 export async function checkStoppedGroups(check: Check): Promise<void> {
@@ -76,16 +93,16 @@ export async function checkStoppedGroups(check: Check): Promise<void> {
   if (emptyGroups.length === 0) return;
   const { events } = await gatherEvents(check.cluster, { kinds: ['rebalance'], limit: 1_000 });
   // Most empty groups of an old broker were given up long ago.
-  const recent = new Set(
-    events.filter(({ atMs }) => options.nowMs - atMs <= DAY_MS).map(({ group }) => group),
+  const recent = events.filter(({ atMs }) => options.nowMs - atMs <= DAY_MS);
+  const leftMs = new Map(
+    recent.sort((one, other) => one.atMs - other.atMs).map(({ atMs, group }) => [group, atMs]),
   );
   const timedOut = emptyGroups.filter(({ lastTimeout }) => lastTimeout !== undefined);
   const left = emptyGroups.filter(
-    ({ group, lastTimeout, unread }) => lastTimeout === undefined && unread.length > 0 && recent.has(group),
+    ({ group, lastTimeout, unread }) => lastTimeout === undefined && unread.length > 0 && leftMs.has(group),
   );
-  if (timedOut.length > GROUPS_MAX.timedOut)
-    check.skipped('Not all groups whose last member timed out were checked, because there are too many.');
-  for (const report of timedOut.slice(0, GROUPS_MAX.timedOut))
-    await checkTimedOut(check, report, report.lastTimeout!);
-  for (const report of left.slice(0, GROUPS_MAX.left)) await checkLeft(check, report);
+  if (Math.max(timedOut.length, left.length) > GROUPS_MAX)
+    check.skipped('Not all groups that have lost their members were checked, because there are too many.');
+  for (const report of timedOut.slice(0, GROUPS_MAX)) await checkTimedOut(check, report, report.lastTimeout!);
+  for (const report of left.slice(0, GROUPS_MAX)) await checkLeft(check, report, leftMs.get(report.group)!);
 }

@@ -5,6 +5,7 @@ import { withoutDownBrokers } from '../../../client/admin/partition-health';
 import { gatherReports, joined } from '../../../client/admin/reports';
 import { alterTopic, createPartitions, createTopic, deleteTopics } from '../../../client/admin/topics';
 import { applyTrim, planTrim } from '../../../client/admin/trim';
+import { deletionRefusalOf } from '../../../client/cdc/source-topics';
 import { check, ResponseError } from '../../../client/errors';
 import { compacts } from '../../../config/topic-config';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
@@ -13,6 +14,7 @@ import { mergeClients } from '../../../telemetry/merge-clients';
 import { counted } from '../../../text/counted';
 import type { Calls, TopicClient, TopicDetail, TopicOutline, TopicSummary } from './api';
 import type { Change } from './common-api';
+import { connectOptionsOf } from './connect-access';
 import { type Context, changedBy, seesCluster, seesTopic } from './context';
 import { creationDenial, topicDenials } from './denials';
 import { ConsoleError, invalid } from './errors';
@@ -251,6 +253,8 @@ export async function emptyTopic(input: Input, context: Context): Promise<Change
 
 export async function removeTopic(input: Input, context: Context): Promise<Change> {
   const topic = input.name('topic');
+  const refusal = await deletionRefusalOf(context.cluster, [topic], connectOptionsOf(context));
+  if (refusal !== null) throw new ConsoleError('conflict', refusal);
   const { error } = (await deleteTopics(context.cluster, [topic]))[0]!;
   if (error !== null) throw error;
   return changed(context, topic, 'delete');

@@ -113,6 +113,26 @@ test('a file creates a connector or replaces its settings', async () => {
   expect(changes).toEqual(['PUT /connectors/shop/config', 'POST /connectors']);
 });
 
+test('apply refuses the slot of another connector, unless this one has it already', async () => {
+  const file = join(directory, 'slot.json');
+  const config = { ...SETTINGS, 'database.hostname': 'db' };
+  const apply = (own: object): Promise<string> => {
+    writeFileSync(file, JSON.stringify({ ...config, ...own }));
+    return run('apply', file, '--name', 'shop');
+  };
+  responses['GET /connectors?expand=info&expand=status'] = {
+    crm: { info: { config }, status: status('STOPPED') },
+  };
+  for (const stored of [404, { ...config, 'slot.name': 'shop' }]) {
+    responses[CONFIG] = stored;
+    expect(await apply({})).toContain('slot.name: connector crm has the same one');
+  }
+  expect(changes).toEqual([]);
+  expect(await apply({ 'slot.name': 'other' })).toBe('shop updated\n');
+  responses[CONFIG] = config;
+  expect(await apply({ 'tasks.max': '1' })).toBe('shop updated\n');
+});
+
 test.each([
   ['pause', 'PUT /connectors/shop/pause'],
   ['stop', STOP],

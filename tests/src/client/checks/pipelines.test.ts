@@ -141,6 +141,39 @@ test.each([
   );
 });
 
+test.each([
+  [{}, 'RUNNING', true],
+  [{ 'slot.name': 'debezium', 'database.port': '5432', 'database.dbname': 'other' }, 'RUNNING', true],
+  [{}, 'STOPPED', true],
+  [{ 'slot.name': 'events' }, 'RUNNING', false],
+  [{ 'database.port': '5433' }, 'RUNNING', false],
+  [{ 'snapshot.mode': 'initial_only' }, 'RUNNING', false],
+])('a second connector with %j that is %s shares a slot: %s', async (own, state, isShared) => {
+  const settings = { ...POSTGRES, 'database.hostname': 'db' };
+  await startSource(settings, []);
+  await put('configs', 'connector-d', { properties: { ...settings, ...own } });
+  await put('status', 'status-connector-d', { state, worker_id: 'w' });
+  expect((await check()).found.includes('error duplicate-slot')).toBe(isShared);
+});
+
+test.each([
+  ['shop.db.Stock', 'RUNNING', true],
+  ['shop.db.Stock', 'PAUSED', true],
+  ['shop.db.Stock', 'STOPPED', false],
+  [HEARTBEAT, 'RUNNING', false],
+  ['other', 'RUNNING', false],
+])('the deletion of topic %s beside a source that is %s is refused: %s', async (topic, state, isRefused) => {
+  await startSource(POSTGRES, ['shop.db.Stock', HEARTBEAT]);
+  await create('other');
+  await put('status', 'status-connector-c', { state, worker_id: 'w' });
+  const deletion = calls['topic/delete'](new Input({ topic }), simulated.contextOf()).then(
+    () => 'deleted',
+    String,
+  );
+  expect(await simulated.cluster.until(deletion)).toMatch(isRefused ? /Connector c writes to/ : /^deleted$/);
+  expect(simulated.services.metadata.image.topicsByName.has(topic)).toBe(isRefused);
+});
+
 test('a connector that has written nothing needs no history yet, and a hidden history is not approved', async () => {
   await startSource(MYSQL, []);
   expect(await check()).toMatchObject({ found: [], unchecked: [] });
@@ -272,6 +305,36 @@ describe('the last member of a group times out', () => {
     await run('wait', '5');
     expect((await check()).problems.map(({ cause }) => cause)).toEqual(before);
     expect(before).toEqual([expect.stringContaining('without a heartbeat')]);
+  });
+
+  // The times of the unread records and of the check are in seconds after the consumer has left.
+  test.each([
+    ['records keep arriving', 'g', [-1, 39], 40, 'warning'],
+    ['a record has arrived since', 'g', [1], 600, 'warning'],
+    ['it has crashed again on an old record', 'g', [-40, -1], 0, 'warning'],
+    ['it may only be restarting', 'g', [-1, 9], 10, 'note'],
+    ['the topic is quiet', 'g', [-1], 600, 'note'],
+    ['it was a console consumer', 'console-consumer-1', [-1, 39], 40, 'note'],
+  ])('a consumer has left in order, and %s', async (_name, group, times, checkedAt, severity) => {
+    await create('orders');
+    const { cluster, nowMs } = simulated.contextOf();
+    const producer = new Producer(cluster, {
+      topic: 'orders',
+      partition: 0,
+      acks: -1,
+      compression: 0,
+      allowAutoTopicCreation: false,
+    });
+    await simulated.cluster.until(producer.start());
+    for (const seconds of [-100, ...times])
+      await simulated.cluster.until(
+        producer.write([{ key: null, value: null, timestamp: Math.floor(nowMs) + 1_000 * seconds }]),
+      );
+    await run('commit', group, '{"orders-0":1}');
+    for (const epoch of [0, -1]) await run('heartbeat', group, `consumer m ${epoch} orders`);
+    expect((await check(1_000 * checkedAt)).all).toMatchObject([
+      { code: 'group-stopped', severity, cause: expect.stringContaining('offset 1 of partition 0') },
+    ]);
   });
 
   test('a later member that leaves in order makes it a note', async () => {
