@@ -87,7 +87,7 @@ seeded nightly/faults chaos-storage 900 suites 'npm run -s chaos -- storage' '--
 seeded nightly/rivals chaos-rivals 3000 suites 'npm run -s chaos -- rivals' '--takeovers 200 --replacements 3 --faults 2 --seed 1' '--takeovers 1500 --replacements 18 --pauses 4 --faults 9 --seed $SEED'
 
 seeded nightly/kafkajs chaos-kafkajs 1500 one 'npm run -s chaos -- kafkajs' '--rounds 2 --events restart,kill --proxy' '--rounds 8 && npm run -s chaos -- kafkajs --rounds 8 --proxy'
-step gate correct-programs 900 suites 'npm run -s chaos -- correct-programs'
+step gate correct-programs 1500 suites 'npm run -s chaos -- correct-programs'
 
 # It needs both cores: the clients have their default timeouts.
 step nightly/clients crowd 900 one 'npm run -s soak -- crowd --short'
@@ -161,6 +161,7 @@ step nightly/benchmarks bench-cluster 900 one 'npm run -s bench -- cluster --rou
 step nightly/benchmarks bench-failover 600 one 'npm run -s bench -- failover --partitions 30 --rate 600 --rounds 1 --before 1'
 step nightly/benchmarks bench-failover-clients 900 one 'npm run -s bench -- failover --clients all --signals KILL,TERM --rounds 1 --partitions 9 --no-targets'
 step nightly/benchmarks bench-kafkajs 600 one 'npm run -s bench -- kafkajs --rounds 1 --no-targets'
+step nightly/benchmarks bench-sick-topics 1200 one "npm run -s bench -- sick-topics --only '^KafkaJS.*(backlog|replicas)' --rounds 1 --batches 12 --no-targets"
 step nightly/benchmarks bench-testkit 900 one 'npm run -s bench -- testkit --rounds 1'
 step nightly/benchmarks bench-waits 900 one 'npm run -s bench -- waits --alone --rounds 1'
 step nightly/benchmarks bench-tools 600 one 'npm run -s bench -- tools 1'

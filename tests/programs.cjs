@@ -30,6 +30,11 @@ const COMMANDS = {
       build: true,
       about: "KafkaJS's rates of producing and consuming on three brokers, against the last release",
     },
+    'sick-topics': {
+      file: 'tests/bench/cluster/sick-topics.ts',
+      build: true,
+      about: "a client's healthy topic beside one that rejects writes, is throttled or has a large backlog",
+    },
     rented: {
       file: 'tests/bench/rented/run.ts',
       build: true,
@@ -206,7 +211,8 @@ const COMMANDS = {
     'correct-programs': {
       file: 'tests/chaos/correct-programs.ts',
       build: true,
-      about: 'programs that a workaround could harm, through lost responses and a rolling restart',
+      about:
+        'programs that a workaround could harm, through lost responses, a rolling restart and sick topics',
     },
     recovery: {
       file: 'tests/chaos/recovery.ts',

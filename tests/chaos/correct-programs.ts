@@ -1,6 +1,7 @@
 /**
  * Correct programs that a workaround for another client could harm run on one broker, and on three that stop gracefully
  * in turn. They lose some responses, and must end in the same way on both: without an error, and with exactly their records.
+ * Other programs write and read a healthy topic while another of their topics is sick.
  *
  *   npm run chaos -- correct-programs [--only REGEX] [--program PATH] [--kafka]
  *
@@ -15,6 +16,9 @@ import { clusterAt, createTopic, persist } from './clients';
 import { KAFKAJS_PROGRAMS } from './correct-programs/kafkajs-transactions';
 import { OLD_LIBRARY_PROGRAMS } from './correct-programs/old-libraries';
 import { CALM_CALLS, PARTITIONS, type Program, type Stage, type Written } from './correct-programs/program';
+import { type Outcome, problemsOf } from './correct-programs/sick-topics/application';
+import { type Case, selectCases, titleOf } from './correct-programs/sick-topics/cases';
+import { Site } from './correct-programs/sick-topics/site';
 import { until } from './exactly-once/pipeline';
 import { restoreLeaders } from './kafkajs/events';
 import { type Subject, startApacheKafka, startPyralog, withCleanup } from './kafkajs/subjects';
@@ -94,18 +98,53 @@ async function runAll(subject: Subject, programs: readonly Program[]): Promise<n
   return failedCount;
 }
 
+/** Returns how many cases have failed. A quota takes over a minute and little work, so all else runs meanwhile. */
+async function runSickTopics(
+  site: Site,
+  cases: readonly Case[],
+  meanwhile: () => Promise<void>,
+): Promise<number> {
+  let failedCount = 0;
+  const report = (outcomes: readonly Outcome[]): void => {
+    for (const outcome of outcomes) {
+      const [title, problems] = [titleOf(outcome.case), problemsOf(outcome)];
+      console.log(problems.length === 0 ? `  ok ${title}` : `  not ok ${title}: ${problems.join('; ')}`);
+      if (problems.length > 0) failedCount++;
+    }
+  };
+  const runOthers = async (): Promise<void> => {
+    for (const phase of ['backlog', 'full disk', 'stopped broker'] as const)
+      report(await site.run(phase, cases));
+    await meanwhile();
+  };
+  await site.prepare();
+  await Promise.all([(await site.begin('quota', cases))().then(report), runOthers()]);
+  if (failedCount > 0) console.log(site.subject.logs());
+  return failedCount;
+}
+
 runProgram(async () => {
   const { kafka, only = '', program } = options;
   const programs = [...OLD_LIBRARY_PROGRAMS, ...KAFKAJS_PROGRAMS].filter(({ name }) =>
     new RegExp(only).test(name),
   );
-  assert.ok(programs.length > 0, '--only: no program has such a name');
+  const cases = selectCases(options);
+  const count = 2 * programs.length + cases.length;
+  assert.ok(count > 0, '--only: no program has such a name');
   assert.ok(!(kafka && program), '--kafka excludes --program');
   let failedCount = 0;
-  for (const size of [1, 3]) {
-    const subject = await (kafka ? startApacheKafka(size) : startPyralog(size, { program }));
-    failedCount += await withCleanup(subject, () => runAll(subject, programs));
+  const runPrograms = async (): Promise<void> => {
+    for (const size of programs.length > 0 ? [1, 3] : []) {
+      const subject = await (kafka ? startApacheKafka(size) : startPyralog(size, { program }));
+      failedCount += await withCleanup(subject, () => runAll(subject, programs));
+    }
+  };
+  if (cases.length === 0) await runPrograms();
+  else {
+    const site = await Site.start(options);
+    const failedCaseCount = await withCleanup(site.subject, () => runSickTopics(site, cases, runPrograms));
+    failedCount += failedCaseCount;
   }
-  console.log(`correct-programs: ${2 * programs.length - failedCount} passed, ${failedCount} failed`);
+  console.log(`correct-programs: ${count - failedCount} passed, ${failedCount} failed`);
   return failedCount === 0 ? 0 : 1;
 });

@@ -19,6 +19,8 @@ export interface FleetOptions {
   readonly programOf?: (nodeId: number) => string;
   /** The port at which clients find a broker; by default its own. */
   readonly advertisedPort?: (nodeId: number) => number;
+  /** Variables that are added to a node's environment. */
+  readonly environmentOf?: (nodeId: number) => Readonly<Record<string, string>>;
 }
 
 export const OVERWRITE_RELEASED = './tests/support/overwrite-released-in-process.cjs';
@@ -73,7 +75,8 @@ export class Fleet {
   }
 
   async #start(nodeId: number): Promise<void> {
-    const { advertisedPort, folder, isDirect, overrides, programOf, voterCount } = this.#options;
+    const { advertisedPort, environmentOf, folder, isDirect, overrides, programOf, voterCount } =
+      this.#options;
     const clientPort = this.port(nodeId);
     const voters = this.nodeIds.slice(0, voterCount).map((other) => {
       const at = other === nodeId || isDirect ? this.wires.portOf(other) : this.wires.wirePort(nodeId, other);
@@ -105,6 +108,7 @@ export class Fleet {
         '0',
         ...Object.entries(configuration).flatMap(([key, value]) => ['--override', `${key}=${value}`]),
       ],
+      env: environmentOf?.(nodeId) ?? {},
       logFile: this.#logFile(nodeId),
     });
     this.#processes.set(nodeId, broker);

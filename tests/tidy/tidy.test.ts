@@ -452,6 +452,7 @@ describe('files', () => {
       'docker/build/executable.ts',
       'tests/programs.cjs',
       'tests/bench/failover/clients.ts',
+      'tests/chaos/correct-programs/sick-topics/driver.ts',
     ].map((path) => readFileSync(path, 'utf8'));
     const named = JSON.stringify([scripts, jest, lists]);
     const entries = [...sources.keys()].filter((path) => named.includes(path));

@@ -1,6 +1,6 @@
 /** The clusters that the clients use. Up to three brokers vote. */
 import { mkdtempSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { folder as runFolder } from '../../bench/brokers';
 import { startKafka } from '../../bench/kafka';
 import { Fleet } from '../../support/fleet';
@@ -25,6 +25,9 @@ interface PyralogOptions {
   /** The brokers start with this build, and with `program` after their first stop. */
   readonly firstProgram?: string | undefined;
   readonly hasProxy?: boolean | undefined;
+  readonly settings?: Readonly<Record<string, string>>;
+  /** Further variables for the broker with this data directory. */
+  readonly environmentOf?: (nodeId: number, directory: string) => Readonly<Record<string, string>>;
 }
 
 const VOTER_COUNT_MAX = 3;
@@ -40,20 +43,21 @@ const SLOW_KAFKA = {
 };
 
 export async function startPyralog(size: number, options: PyralogOptions): Promise<Subject> {
-  const { program = 'dist/pyralog.js', firstProgram = program, hasProxy } = options;
+  const { program = 'dist/pyralog.js', firstProgram = program, environmentOf, hasProxy, settings } = options;
   const folder = mkdtempSync(join(runFolder, 'cluster-'));
   const restartedIds = new Set<number>();
   const proxyPorts = hasProxy ? await freePorts(size) : [];
   const advertisedPort = (nodeId: number): number => proxyPorts[nodeId - 1] ?? fleet.port(nodeId);
-  const fleet = await Fleet.create({
+  const fleet: Fleet = await Fleet.create({
     size,
     // A broker without voters runs alone, and not as a cluster of one.
     voterCount: size === 1 ? 0 : VOTER_COUNT_MAX,
     folder,
-    overrides: { ...SETTINGS, 'admin.host': '127.0.0.1' },
+    overrides: { ...SETTINGS, 'admin.host': '127.0.0.1', ...settings },
     isDirect: true,
     programOf: (nodeId) => (restartedIds.has(nodeId) ? program : firstProgram),
     advertisedPort,
+    environmentOf: (nodeId) => environmentOf?.(nodeId, fleet.directory(nodeId)) ?? {},
   });
   const proxies = await Promise.all(proxyPorts.map((port, at) => publishPort(port, fleet.port(at + 1))));
   await fleet.start(fleet.nodeIds);
@@ -77,9 +81,18 @@ export async function startPyralog(size: number, options: PyralogOptions): Promi
   };
 }
 
-export async function startApacheKafka(size: number): Promise<Subject> {
-  const overrides = Object.entries({ ...SETTINGS, ...SLOW_KAFKA }).map(([key, value]) => `${key}=${value}`);
-  const kafka = await startKafka(`kafkajs-${size}`, Math.min(size, VOTER_COUNT_MAX), overrides);
+export async function startApacheKafka(
+  size: number,
+  settings: PyralogOptions['settings'] = {},
+): Promise<Subject> {
+  const overrides = Object.entries({ ...SETTINGS, ...SLOW_KAFKA, ...settings }).map(
+    ([key, value]) => `${key}=${value}`,
+  );
+  const kafka = await startKafka(
+    basename(mkdtempSync(join(runFolder, 'kafka-'))),
+    Math.min(size, VOTER_COUNT_MAX),
+    overrides,
+  );
   while (kafka.pids.length < size) await kafka.addBroker();
   return {
     addresses: kafka.addresses.split(','),
