@@ -188,6 +188,7 @@ step nightly/memory cgroup 3400 one '.ci/packages user-mode-linux iproute2 kmod 
 step release librdkafka-security 3600 suites 'npm run -s compat -- suites librdkafka-{acls,tls,plain,scram,oidc,unsecured-tokens}'
 step nightly/upgrades last-release-pages 3600 suites '.ci/servers && eval "$(compat-tests/containers/engine.sh --for-compose)" && npm run -s compat -- last-release'
 step nightly/upgrades upgrade-all 2700 suites "npm run -s chaos -- upgrade --except $last_release"
+step nightly/upgrades old-consumers 1500 suites 'npm run -s chaos -- old-consumers'
 step nightly/faults chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
 place chaos-storage-more
 step nightly/faults chaos-transactions 900 one 'npm run -s chaos -- transactions --seconds 60'

@@ -214,6 +214,12 @@ const COMMANDS = {
       about:
         'programs that a workaround could harm, through lost responses, a rolling restart and sick topics',
     },
+    'old-consumers': {
+      file: 'tests/chaos/correct-programs/old-consumers.ts',
+      build: true,
+      about:
+        'consumers of Java 2.0 and kafka-python 2.0 through a rolling upgrade and the growth of one broker to three',
+    },
     recovery: {
       file: 'tests/chaos/recovery.ts',
       build: true,
