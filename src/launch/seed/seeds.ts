@@ -234,7 +234,7 @@ function countIn(fields: Fields, field: string, least: number): number {
 
 /**
  * Adds topics in the format of `KAFKA_CREATE_TOPICS`: `name:partitions:replicas:policy`, where only the name
- * is required.
+ * is required. Topic settings may follow the policy as options of `kafka-topics`, to which wurstmeister's image passes them.
  *
  * @param separators  Each of these characters ends a topic.
  * @throws SeedError
@@ -245,9 +245,15 @@ export function readTopicSpecs(seeds: Seeds, variable: string, text: string, sep
   const specs = Array.from(text, (char) => (ends.has(char) ? '\n' : char)).join('');
   for (const spec of specs.split('\n').map((part) => part.trim())) {
     if (spec === '') continue;
-    const [name = '', partitions = '', replicas = '', policy = ''] = spec
-      .split(':')
-      .map((part) => part.trim());
+    const parts = spec.split(':', 4).map((part) => part.split(/(?:^|[\s\\]+)--config[=\s]\s*/));
+    const [name = '', partitions = '', replicas = '', policy = ''] = parts.map(([value]) => value!.trim());
+    const configs = new Map(policy === '' ? [] : [['cleanup.policy', policy]]);
+    for (const option of parts.flatMap((part) => part.slice(1))) {
+      const [, key, value] = /^([\w.]+)=([^\s\\]*)[\s\\]*$/.exec(option.replace(/["']/g, '')) ?? [];
+      if (key === undefined)
+        throw new SeedError(`${variable}: ${spec}: expected --config KEY=VALUE, not ${option}`);
+      configs.set(key, value!);
+    }
     const count = (field: string, value: string): number => {
       if (value === '') return -1;
       if (/^[1-9]\d{0,8}$/.test(value)) return Number(value);
@@ -260,7 +266,7 @@ export function readTopicSpecs(seeds: Seeds, variable: string, text: string, sep
       name,
       partitions: count('partitions', partitions),
       replicationFactor: count('replicas', replicas),
-      configs: policy === '' ? [] : [['cleanup.policy', policy]],
+      configs: [...configs],
       where: variable,
     });
   }

@@ -134,6 +134,26 @@ test('KAFKA_CREATE_TOPICS defines topics with partitions, replicas and cleanup p
   );
 });
 
+test('KAFKA_CREATE_TOPICS takes topic settings in each spelling that kafka-topics gets from a shell', () => {
+  const configsIn = (text: string): unknown => {
+    const seeds = noSeeds(5);
+    readTopicSpecs(seeds, 'KAFKA_CREATE_TOPICS', `${text},b:1:1`, ',');
+    expect([...seeds.topics.keys()]).toEqual(['a', 'b']);
+    return Object.fromEntries(seeds.topics.get('a')!.configs);
+  };
+  const settings = { 'retention.ms': '-1', 'segment.ms': '5' };
+  for (const head of ['a:3:1:compact', 'a:3:1:', 'a:3:1'])
+    for (const option of [' --config=', ' --config ', '  --config  ', ' \\ --config='])
+      for (const quote of ['', '"', "'"])
+        expect(configsIn(`${head}${option}${quote}retention.ms=-1${quote}${option}segment.ms=5`)).toEqual(
+          head.endsWith('compact') ? { ...settings, 'cleanup.policy': 'compact' } : settings,
+        );
+  for (const option of ['retention.ms', 'retention.ms=1 --force'])
+    expect(() => configsIn(`a:1:1:delete --config ${option}`)).toThrow(
+      `expected --config KEY=VALUE, not ${option}`,
+    );
+});
+
 test('a mistyped record is not taken for a second definition of its topic', () => {
   expect(() => read('{"topic":"a"}', '{"topic":"a","valeu":1}')).toThrow('a.jsonl:2: valeu: unknown field');
 });
