@@ -9,14 +9,18 @@ import { isLoopback } from '../../base/loopback';
 
 type Probe = (host: string, port: number, done: (isUsed: boolean) => void) => void;
 
-/** A loopback address refuses at once. Unlike a listener on all interfaces, this makes no firewall ask the user. */
+/** A loopback address that exists accepts or refuses at once. macOS has only 127.0.0.1, and drops packets for the others. */
+const CONNECT_MS_MAX = 1_000;
+
+/** Unlike a listener on all interfaces, this makes no firewall ask the user. */
 const probeByConnecting: Probe = (host, port, done) => {
-  const socket = connect({ host, port }, () => {
+  const socket = connect({ host, port, timeout: CONNECT_MS_MAX }, () => {
     // A socket whose own port happens to be this one connects to itself.
     const isUsed = socket.localPort !== port;
     socket.destroy();
     done(isUsed);
   });
+  socket.once('timeout', () => socket.destroy(new Error('no response')));
   socket.once('error', () => done(false));
 };
 

@@ -1,5 +1,6 @@
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { checkNotShadowed } from '../../../../src/host/node/shadowed-port';
 import { isLinux, testIf } from '../../../support/platform';
@@ -50,4 +51,22 @@ test('a listener on the address of a network is refused beside a program on all 
   await once(server.close(), 'close');
   expect(checked).toEqual(['EADDRINUSE', undefined]);
   expect(await check('192.0.2.1', port, 'darwin')).toBeUndefined();
+});
+
+// Linux drops the packets for a listener whose queue is full, as macOS does for an address that it lacks.
+testIf(isLinux)('the probe of an address that does not respond ends', async () => {
+  const program = `const server = net.createServer().listen({ host: '127.0.0.1', port: 0, backlog: 1 }, () => {
+    fs.writeSync(1, String(server.address().port));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000);
+  });`;
+  const child = spawn(process.execPath, ['-e', program]);
+  const port = Number(await once(child.stdout, 'data'));
+  const queued = [1, 2].map(() => connect(port, '127.0.0.1').on('error', () => {}));
+  try {
+    await Promise.all(queued.map((socket) => once(socket, 'connect')));
+    expect(await check('127.0.0.1', port, 'darwin')).toBeUndefined();
+  } finally {
+    for (const socket of queued) socket.destroy();
+    child.kill('SIGKILL');
+  }
 });
