@@ -93,6 +93,18 @@ export function hostProblem(
     : problemIn('X-Forwarded-Host');
 }
 
+export const hasPrivateName = (headers: IncomingHttpHeaders): boolean => NOT_PUBLIC.test(hostNameOf(headers));
+
+/**
+ * Whether a page on `localhost` or with HTTPS has called its own server, which has replaced `Host`. Browsers send
+ * Sec-Fetch-Site only to such origins, which cannot be rebound, and a page cannot add it. Referer and X-Forwarded-For
+ * alone prove nothing, because a rebound page can obtain both.
+ */
+export function isFromProxyOfPage(headers: IncomingHttpHeaders): boolean {
+  const page = URL.parse(headers.origin ?? headers.referer ?? '');
+  return headers['sec-fetch-site'] === 'same-origin' && page?.host !== headers.host?.toLowerCase();
+}
+
 /**
  * Whether the name is SERVICE.NAMESPACE in the broker's own Kubernetes namespace. The sidecar of a service mesh delivers
  * such requests over loopback. Browsers get no exception, because a namespace such as `dev` is also a public domain.

@@ -44,6 +44,16 @@ const PROCEED: CorsDecision = { kind: 'proceed', headers: {} };
 export const isForeignWithoutOrigin = ({ origin, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean =>
   origin === undefined && (site === 'cross-site' || site === 'same-site');
 
+const allowsMethod = ({ methods }: CorsPolicy, method: string): boolean =>
+  methods.some((allowed) => allowed === '*' || allowed === method);
+
+/** Whether every page may send this request, so that a page gains nothing by passing for the port's own. */
+export const isOpenToAllPages = (method: string, headers: IncomingHttpHeaders, policy: CorsPolicy): boolean =>
+  policy.origins.includes('*') &&
+  allowsMethod(policy, method) &&
+  (headers['content-type'] === undefined ||
+    policy.headers.some((name) => /^(?:\*|content-type)$/i.test(name)));
+
 export function checkOrigin(method: string, headers: IncomingHttpHeaders, policy: CorsPolicy): CorsDecision {
   const { origin } = headers;
   if (origin === undefined) {
@@ -54,8 +64,7 @@ export function checkOrigin(method: string, headers: IncomingHttpHeaders, policy
   const preflightMethod = method === 'OPTIONS' ? headers['access-control-request-method'] : undefined;
   const isNamed = policy.origins.some((allowed) => matchesOrigin(allowed, origin.toLowerCase()));
   const isAllowed =
-    (isNamed || policy.origins.includes('*')) &&
-    policy.methods.some((allowed) => allowed === '*' || allowed === (preflightMethod ?? method));
+    (isNamed || policy.origins.includes('*')) && allowsMethod(policy, preflightMethod ?? method);
   // The browser would hide the response, but the request would have had its effect. Even a GET moves a consumer.
   if (!isAllowed) return isSameOrigin(origin, headers) ? PROCEED : { kind: 'reject' };
   // Only a page that is named may use the password or certificate that the browser remembers.

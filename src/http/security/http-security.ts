@@ -7,9 +7,16 @@ import { distinguishedName } from '../../security/tls/distinguished-name';
 import type { CurrentTls } from '../../security/tls/trial';
 import { logEvent } from '../../telemetry/events';
 import type { Logger } from '../../telemetry/logger';
-import { clientKindOf, type HostPolicy, hostProblem, unmapped } from '../host-check';
+import {
+  clientKindOf,
+  type HostPolicy,
+  hasPrivateName,
+  hostProblem,
+  isFromProxyOfPage,
+  unmapped,
+} from '../host-check';
 import type { Authenticator, Verification } from './authenticator';
-import { type CorsPolicy, checkOrigin } from './cors';
+import { type CorsPolicy, checkOrigin, isOpenToAllPages } from './cors';
 import { requireTls } from './tls';
 
 /** The sender of an admitted request. */
@@ -133,8 +140,11 @@ export class HttpSecurity {
     address: string,
   ): boolean {
     const { authenticator, cors, hosts, originsKey, tls } = this.#options;
+    // The proxy of a web UI names the port by its service.
+    const isHarmless =
+      hasPrivateName(headers) && (isFromProxyOfPage(headers) || isOpenToAllPages(method!, headers, cors));
     // A page that has rebound its domain has neither credentials for it nor a server certificate that matches it.
-    const needsHostCheck = hosts.isStrict || (authenticator === null && tls === null);
+    const needsHostCheck = hosts.isStrict || (authenticator === null && tls === null && !isHarmless);
     const problem = needsHostCheck ? hostProblem(headers, clientKindOf(headers, address), hosts) : null;
     if (problem !== null) {
       sendError(response, 40301, problem);

@@ -192,9 +192,45 @@ test('a bearer token is cached for a minute at most', async () => {
 });
 
 const PAGE = 'https://app.example.com';
+const BROWSER = { 'user-agent': 'Mozilla/5.0', host: 'kafka:8081' };
+const PROXIED = { ...BROWSER, 'sec-fetch-site': 'same-origin', referer: 'http://localhost:8000/' };
+const ANY_ORIGIN = { 'http.cors.allowed.origins': '*' };
 test.each<[string, Record<string, string>, string, Record<string, string>, number, string?]>([
   ['a rebound domain', {}, 'GET', { host: 'page.example' }, 403],
   ['a listed host', { 'http.allowed.hosts': '*.example' }, 'GET', { host: 'page.example' }, 200],
+  ['the proxy of a page on localhost', {}, 'GET', PROXIED, 200],
+  ['a change through that proxy', {}, 'POST', { ...PROXIED, origin: 'http://localhost:8000' }, 200],
+  ['a proxy that names a public domain', {}, 'GET', { ...PROXIED, host: 'page.example' }, 403],
+  ['a proxy with a name that is not listed', { 'http.allowed.hosts': 'other' }, 'GET', PROXIED, 403],
+  ['a page under the private name itself', {}, 'GET', { ...PROXIED, referer: 'http://kafka:8081/' }, 403],
+  [
+    'a rebound private name with the headers that a page can obtain',
+    {},
+    'GET',
+    {
+      ...BROWSER,
+      referer: 'http://10.0.0.7/',
+      'x-forwarded-for': '127.0.0.1',
+      'x-forwarded-host': 'localhost',
+    },
+    403,
+  ],
+  ['a private name if all pages may read', ANY_ORIGIN, 'GET', BROWSER, 200],
+  ['a rebound domain if all pages may read', ANY_ORIGIN, 'GET', { ...BROWSER, host: 'page.example' }, 403],
+  [
+    'a private name with a method that pages lack',
+    { ...ANY_ORIGIN, 'http.cors.allowed.methods': 'GET' },
+    'DELETE',
+    BROWSER,
+    403,
+  ],
+  [
+    'a private name with a body that pages cannot send',
+    { ...ANY_ORIGIN, 'http.cors.allowed.headers': 'Accept' },
+    'POST',
+    { ...BROWSER, 'content-type': 'application/json' },
+    403,
+  ],
   ['another origin', {}, 'POST', { origin: PAGE }, 403],
   ['a sandboxed page', {}, 'POST', { origin: 'null' }, 403],
   ['its own origin', {}, 'POST', { origin: 'http://registry:8081', host: 'registry:8081' }, 200],
