@@ -60,7 +60,12 @@ export interface LogConfig {
   readonly writeCaching?: WriteCaching | null;
   /** Not persisted either. Defaults to none of the reserve. */
   readonly fullDiskUse?: FullDiskUse;
+  /** Whether a batch must not share a segment with earlier ones. Not persisted. The caller of `append` rolls; a rebuild does so itself. */
+  readonly beginsSegment?: ((batch: Buffer) => boolean) | undefined;
 }
+
+export const beginsSegment = ({ bytes, kind }: LogEntry, config: LogConfig): boolean =>
+  config.beginsSegment !== undefined && kind === EntryKind.batch && config.beginsSegment(bytes);
 
 export type { FullDiskUse };
 

@@ -140,6 +140,7 @@ export class MetadataParts {
       onReady: () => {
         this.clusterServices?.onController();
         options.onController();
+        host.endOfTurn(() => this.#snapshots.onGrown());
       },
       onFailed: (error) => this.#fail(error),
     });
@@ -197,6 +198,7 @@ export class MetadataParts {
   close(): void {
     this.#isClosed = true;
     this.#registrationPause?.cancel();
+    this.#snapshots.close();
     this.metadata.close();
   }
 

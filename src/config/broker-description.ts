@@ -83,6 +83,10 @@ export function describeAllBrokers(
     });
 }
 
+/** Whether the description of this setting hides its value, or a part of it. */
+export const holdsSecret = (name: string, value: string): boolean =>
+  entryOf(name, value, [], null).isSensitive || withoutUserInfo(value) !== value;
+
 function entryOf(
   name: string,
   value: string | null,

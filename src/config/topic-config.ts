@@ -22,6 +22,8 @@ import { removedTopicKeys, type TopicKey, topicKeyByName, topicKeys } from './to
 export type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
 export interface TopicConfig {
+  /** See `LogConfig`. Only the metadata log has it. */
+  readonly beginsSegment?: (batch: Buffer) => boolean;
   readonly cleanupPolicies: { readonly delete: boolean; readonly compact: boolean };
   /** -1: no limit. Values above 2^53 - 1 are reduced to that. */
   readonly retentionMs: number;

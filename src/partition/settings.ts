@@ -25,6 +25,7 @@ export function logConfigOf(
     segmentAgeMsMax: ageMsMax - (jitterMs > 0 ? random.below(jitterMs) : 0),
     writeCaching: isAlone ? config.writeCaching : null,
     fullDiskUse,
+    beginsSegment: config.beginsSegment,
   };
 }
 

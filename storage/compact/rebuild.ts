@@ -8,7 +8,14 @@ import type { DiskError } from '../disk/disk';
 import { RebuildEndedError } from '../errors';
 import type { Log } from '../log/log';
 import { Segment } from '../log/segment';
-import type { LogBeginning, LogDone, LogEdge, LogEntry, LogRebuild } from '../types';
+import {
+  beginsSegment,
+  type LogBeginning,
+  type LogDone,
+  type LogEdge,
+  type LogEntry,
+  type LogRebuild,
+} from '../types';
 import { CompactOutput } from './output';
 import type { RewriteOwner } from './rewrite-owner';
 
@@ -37,6 +44,13 @@ export class Rebuild implements LogRebuild {
     if (this.#hasEnded(done)) return;
     if (first === undefined) return done(null);
     assert(first.index > this.#lastIndex && first.index >= this.#beginning.index);
+    const { config } = this.#log;
+    const next = entries.findIndex((entry) => entry !== first && beginsSegment(entry, config));
+    if (next > 0)
+      return this.add(entries.slice(0, next), (error) =>
+        error === null ? this.add(entries.slice(next), done) : done(error),
+      );
+    if (beginsSegment(first, config)) this.roll();
     const output = this.#output;
     if (output !== null && this.#isFull(output, entries)) {
       return this.#close(output, first.index, first.baseOffset, (error) =>

@@ -9,6 +9,7 @@ import { DeletedEpochs } from '../deleted-epochs';
 import { DeletedTopics } from '../deleted-topics';
 import { type ClusterImage, emptyImage, ImageEdit } from '../image';
 import { decodeMetadataRecord, type MetadataRecord } from '../records';
+import { removesSecret } from '../secrets';
 import { collisionKey } from '../topic-names';
 import type { TopicImage } from '../types';
 
@@ -47,6 +48,8 @@ interface ImageVersion {
 export class MetadataMachine implements Machine, ControllerState {
   image: ClusterImage;
   nextProducerId = 0;
+  /** The offset of the last record that removed or replaced a secret; -1: none. */
+  secretRemovalOffset = -1;
   readonly namesByCollisionKey = new Map<string, Set<string>>();
   readonly deletedEpochs: DeletedEpochs;
   /** A replay that is overtaken by a snapshot must restart, or it would skip that snapshot as redundant. */
@@ -99,6 +102,7 @@ export class MetadataMachine implements Machine, ControllerState {
       if (!this.#isRepeated) this.#restore(decoded.deletedEpochs ?? []);
       for (const topicId of decoded.deletedTopicIds ?? []) this.deletedTopics.add(topicId);
     }
+    if (removesSecret(decoded, this.image)) this.secretRemovalOffset = offset;
     this.#edit ??= new ImageEdit(this.image);
     this.#edit.apply(decoded);
     switch (decoded.kind) {
@@ -199,6 +203,7 @@ export class MetadataMachine implements Machine, ControllerState {
   reset(): void {
     this.image = emptyImage(this.#clusterId);
     this.nextProducerId = 0;
+    this.secretRemovalOffset = -1;
     this.namesByCollisionKey.clear();
     this.deletedEpochs.clear();
     this.#edit = null;

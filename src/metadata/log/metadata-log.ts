@@ -1,8 +1,10 @@
 /** The metadata log as a partition of this broker: settings, size limit, and errors while unavailable. */
 import { ErrorCode } from '../../../protocol';
+import { recordsOf } from '../../../protocol/batch';
 import type { BrokerConfig } from '../../config/broker-config';
 import { resolveTopicConfig, type TopicConfig } from '../../config/topic-config';
 import type { Rejection } from '../../replicated/machine';
+import { decodeMetadataRecord } from '../records';
 
 /** Largest batch of the metadata log. A request with 10,000 new partitions stays far below. */
 export const METADATA_BATCH_SIZE_BYTES_MAX = 16 * 1024 * 1024;
@@ -20,6 +22,16 @@ export const metadataLoading: Rejection = {
 /** Small, so that files are deleted soon after a snapshot. */
 const SEGMENT_SIZE_BYTES = 1024 * 1024;
 
+function isSnapshot(batch: Buffer): boolean {
+  try {
+    const [first] = recordsOf(batch);
+    return decodeMetadataRecord(first!.value, first!.offset).kind === 'snapshot';
+  } catch {
+    // Unreadable records are reported by the replay.
+    return false;
+  }
+}
+
 /** The metadata log keeps all records since its newest snapshot, whatever the defaults for topics are. */
 export function metadataLogConfig(config: BrokerConfig): TopicConfig {
   return {
@@ -28,6 +40,7 @@ export function metadataLogConfig(config: BrokerConfig): TopicConfig {
     retentionMs: -1,
     retentionBytes: -1,
     segmentSizeBytes: SEGMENT_SIZE_BYTES,
+    beginsSegment: isSnapshot,
     minInsyncReplicas: 1,
     maxMessageSizeBytes: METADATA_BATCH_SIZE_BYTES_MAX,
     compressionType: 'producer',

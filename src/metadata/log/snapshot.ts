@@ -1,6 +1,7 @@
 /**
  * Keeps the metadata log bounded: the controller writes the whole state again as one batch, and moves the
- * start of the log to it. Snapshots therefore need no files, format or transfer of their own.
+ * start of the log to it. Snapshots therefore need no files, format or transfer of their own. Each begins a segment on every
+ * replica, so the records before it are erased like those of a topic. That is also how removed secrets leave the disks.
  */
 import { ErrorCode } from '../../../protocol';
 import type { Host } from '../../host/host';
@@ -59,9 +60,11 @@ type EncodedTopics = Map<TopicImage, readonly MachineRecord[]>;
 /** A start replays this many outdated records in a short time. */
 const OUTDATED_RECORDS_MAX = 5000;
 const RECORDS_PER_TURN = 200;
+/** Many removals of secrets share one snapshot. With the store's erasure, this stays within the minute that the manual allows. */
+const SECRET_DELAY_MS = 10_000;
 
 export interface SnapshotsOptions {
-  readonly host: Pick<Host, 'endOfTurn'>;
+  readonly host: Pick<Host, 'endOfTurn' | 'monotonic'>;
   readonly runtime: Runtime<MetadataMachine>;
   readonly log: PartitionReplica;
   /** `metadata.log.max.record.bytes.between.snapshots`. */
@@ -76,12 +79,22 @@ export class Snapshots {
   /** The number of records in the log at which the outdated ones are counted next. */
   #recountAt = OUTDATED_RECORDS_MAX;
   #isUnderWay = false;
+  #secretDelay: { cancel(): void } | null = null;
 
   constructor(options: SnapshotsOptions) {
     this.#options = options;
     const { sizeBytes, startOffset } = options.log.log;
     // An earlier process wrote a snapshot: a restart alone is no reason for another one.
     this.#settledSizeBytes = startOffset > 0 ? sizeBytes : 0;
+  }
+
+  close(): void {
+    this.#secretDelay?.cancel();
+  }
+
+  get #hasRemovedSecret(): boolean {
+    const { log, runtime } = this.#options;
+    return runtime.isReady && runtime.machine.secretRemovalOffset >= log.startOffset;
   }
 
   /** Unlike the count of new bytes, this does not begin again with each process. */
@@ -97,17 +110,27 @@ export class Snapshots {
 
   /**
    * Writes a snapshot after `sizeBytesMax` new bytes, and at least as many as the last snapshot had; or earlier if most
-   * records are outdated.
+   * records are outdated, or one has a removed secret.
    */
   onGrown(): void {
-    const { log, runtime, sizeBytesMax } = this.#options;
+    const { host, log, runtime, sizeBytesMax } = this.#options;
+    if (this.#hasRemovedSecret)
+      this.#secretDelay ??= host.monotonic.after(SECRET_DELAY_MS, () => {
+        this.#secretDelay = null;
+        if (this.#isUnderWay) this.onGrown();
+        else if (this.#hasRemovedSecret) this.#begin();
+      });
     const { sizeBytes } = log.log;
     this.#settledSizeBytes = Math.min(this.#settledSizeBytes, sizeBytes);
     const newSizeBytes = sizeBytes - this.#settledSizeBytes;
     if (this.#isUnderWay || !runtime.isReady) return;
-    if (newSizeBytes < Math.max(sizeBytesMax, this.#snapshotSizeBytes) && !this.#isMostlyOutdated()) return;
+    if (newSizeBytes >= Math.max(sizeBytesMax, this.#snapshotSizeBytes) || this.#isMostlyOutdated())
+      this.#begin();
+  }
+
+  #begin(): void {
     this.#isUnderWay = true;
-    this.#encode([...runtime.machine.image.topicsById.values()], new Map());
+    this.#encode([...this.#options.runtime.machine.image.topicsById.values()], new Map());
   }
 
   /** Encodes the topics over several turns. Those that change meanwhile are encoded again by `#write`. */

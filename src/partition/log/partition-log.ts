@@ -11,7 +11,7 @@ import { ErrorCode } from '../../../protocol';
 import { isControl } from '../../../protocol/batch';
 import type { MembershipAt, RaftEntryKind } from '../../../raft';
 import type { AwaitedState, LogEntry, SavedAt, StoredLog } from '../../../storage';
-import { DiskFullError, EntryKind } from '../../../storage';
+import { beginsSegment, DiskFullError, EntryKind } from '../../../storage';
 import { assert } from '../../base/assert';
 import { added, type GrowingList, NOTHING } from '../../base/lists';
 import type { DeadlineWheel } from '../deadlines';
@@ -324,16 +324,20 @@ export class PartitionLog implements AckOwner {
   }
 
   /**
-   * Appends the entries up to one that deletes everything before it, and returns the rest. Such an entry begins a
-   * new segment, because a segment is removed as a whole, and the last one never is.
+   * Appends the entries up to one that deletes or replaces everything before it, and returns the rest. Such an entry
+   * begins a new segment, because a segment is removed as a whole, and the last one never is.
    */
   #appendSome(entries: readonly LogEntry[], isTaken: boolean): readonly LogEntry[] {
     let end = 1;
-    while (end < entries.length && !isWholeLogDeleted(entries[end]!)) end++;
+    while (end < entries.length && !this.#beginsSegment(entries[end]!)) end++;
     const isAll = end === entries.length;
-    if (isWholeLogDeleted(entries[0]!)) this.stored.roll();
+    if (this.#beginsSegment(entries[0]!)) this.stored.roll();
     this.stored.append(isAll ? entries : entries.slice(0, end), isTaken);
     return isAll ? NOTHING : entries.slice(end);
+  }
+
+  #beginsSegment(entry: LogEntry): boolean {
+    return isWholeLogDeleted(entry) || beginsSegment(entry, this.stored.config);
   }
 
   /**

@@ -152,7 +152,12 @@ function startSnapshot() {
   write(Array.from({ length: 1000 }, (_, at) => topicRecord(at)));
   world.pass(20);
   const turns: (() => void)[] = [];
-  new Snapshots({ host: { endOfTurn: (run) => turns.push(run) }, runtime, log, sizeBytesMax: 1 }).onGrown();
+  new Snapshots({
+    host: { monotonic: world.machine.host.monotonic, endOfTurn: (run) => turns.push(run) },
+    runtime,
+    log,
+    sizeBytesMax: 1,
+  }).onGrown();
   return { log, machine, runtime, turns, world, write };
 }
 
