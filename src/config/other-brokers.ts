@@ -3,7 +3,7 @@ import { listElements } from './keys';
 
 type Settings = ReadonlyMap<string, string>;
 
-const VOTERS = 'controller.quorum.voters';
+export const VOTERS = 'controller.quorum.voters';
 const QUORUM_KEYS: readonly string[] = [VOTERS, 'controller.quorum.bootstrap.servers'];
 const OFFSETS_FACTOR = 'offsets.topic.replication.factor';
 const FACTOR_KEYS: readonly string[] = [

@@ -236,6 +236,6 @@ export function withoutEffectHere(names: readonly string[]): readonly string[] {
     // Without a listener and a mechanism it has no effect in Kafka either.
     if (base === 'sasl.jaas.config') return false;
     if (base !== null && ofOneListener.test(base)) return !servedKeys.has(base);
-    return known.has(name) ? !servedKeys.has(name) : isIgnored(name);
+    return known.has(name) ? !servedKeys.has(name) : isIgnored(name) && name !== 'zookeeper.connect';
   });
 }

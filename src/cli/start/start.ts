@@ -10,6 +10,7 @@ import type { BrokerConfig } from '../../config/broker-config';
 import { CLIENT_TIMING, timingNotice } from '../../config/client-timing';
 import type { TopicSpecs } from '../../config/environment/created-topics';
 import { unreadVariables } from '../../config/environment/unread-variables';
+import { VOTERS } from '../../config/other-brokers';
 import { nodeMemoryPlan } from '../../host/node/heap';
 import { ApiPorts, type WithApis } from '../../launch/apis';
 import { onFreePorts, startTogether } from '../../launch/cluster-start';
@@ -31,6 +32,7 @@ import { printable } from '../../text/printable';
 import { version } from '../../version';
 import { bugNotice } from '../parse/bug-report';
 import { type StartArguments, UsageError } from './arguments';
+import { claimCluster } from './cluster-claim';
 import type { CodeCache } from './code-cache';
 import { tuneCollector } from './collector';
 import { readConfigs } from './configs';
@@ -123,6 +125,9 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
     const endpoint = controls === null ? null : testEndpointOf(controls, options.testControls, first, logger);
     const admin = adminOf(first, needsAdmin, logger, fail, () => brokers, endpoint);
     const early = setTimeout(admin.open, ADMIN_EARLY_MS);
+    const isDerived = first.cluster?.isVoter && first.value(VOTERS) === environment?.derivedVoters;
+    if (first.cluster === null || isDerived)
+      await new Promise<void>((go, stop) => claimCluster(configs[0]!, logger, go).catch(stop));
     await importData?.();
     const apiPorts = new ApiPorts(all.map(({ config }) => config));
     const nodeOptions = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');

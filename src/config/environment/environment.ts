@@ -1,6 +1,7 @@
 /** Reads broker settings from a container's environment, following the conventions of the public Kafka images. */
 import { brokerKeys } from '../broker-config';
 import { baseKeyOfListenerKey } from '../listener-keys';
+import { VOTERS } from '../other-brokers';
 import { apache } from './apache';
 import { withBaseFiles } from './base-files';
 import { bitnami } from './bitnami';
@@ -39,6 +40,7 @@ export const isDialect = (name: string): name is DialectName => Object.hasOwn(di
 export interface Environment extends ImageSettings {
   readonly dialect: DialectName;
   readonly topics: TopicSpecs | null;
+  readonly derivedVoters: string | undefined;
   /** See `BrokerConfigInput`. */
   readonly emptyVariables: ReadonlyMap<string, string>;
   /** See `BrokerConfigInput`. */
@@ -110,6 +112,7 @@ export function readEnvironment(
     settings,
     dialect,
     topics,
+    derivedVoters: cluster.settings.get(VOTERS),
     emptyVariables: emptyVariablesOf(sources),
     unknownVariables: new Map(
       [...sources.variables].filter(([one]) => ignored.unknown.includes(one) && realSettingOf(one) === null),
@@ -122,7 +125,6 @@ export function readEnvironment(
       ...ofTopics,
       ...aboutSettings.map((line) => named(line)),
     ],
-    problems: [...image.problems, ...cluster.problems.map((line) => named(line))],
   };
 }
 

@@ -132,13 +132,9 @@ test('the configuration reports the settings that have no effect', () => {
     'listener.name.plaintext.max.connections': '10',
     'listener.name.plaintext.num.network.threads': '2',
   });
-  expect(withoutEffect).toEqual([
-    'num.io.threads',
-    'zookeeper.connect',
-    'listener.name.plaintext.num.network.threads',
-  ]);
+  expect(withoutEffect).toEqual(['num.io.threads', 'listener.name.plaintext.num.network.threads']);
   expect(warnings).toEqual([
-    'zookeeper.connect=zoo:2181 is ignored: this broker is a cluster of its own. To form a cluster, list the brokers in controller.quorum.voters.',
+    'zookeeper.connect=zoo:2181 connects no brokers: this one is a cluster of its own. To form a cluster, list the brokers in controller.quorum.voters.',
   ]);
 });
 
