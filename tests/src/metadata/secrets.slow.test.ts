@@ -105,7 +105,7 @@ test.each(Object.keys(KINDS))('the secret of a %s is erased once it is replaced 
   }
 });
 
-test('a broker that gets a copy of the log before the leader has erased a secret erases it too', async () => {
+test('a broker that gets the log on a new disk before the leader has erased a secret erases it too', async () => {
   const secrets = await started([1, 2, 3]);
   const { cluster } = secrets;
   cluster.wipe(3);
@@ -133,5 +133,16 @@ test.each([1, 2, 3, 4, 5, 6])('no broker keeps a removed secret after crashes, s
     await cluster.pass(random.pick([0, 15_000, 80_000]));
     await cluster.until(cluster.launch(nodeId));
   }
+  await secrets.expectErased();
+});
+
+test('a controller erases the secret that was removed just before it took over', async () => {
+  const secrets = await started([1, 2, 3]);
+  const { cluster } = secrets;
+  for (const isRemoved of [false, true]) await secrets.change('user', isRemoved);
+  await cluster.pass(1_000);
+  const { controllerId } = cluster.broker(1).services.metadata;
+  const log = cluster.broker(controllerId).services.partitions.get(METADATA_TOPIC_ID, 0)!;
+  expect(log.transferLeadership((controllerId % 3) + 1)).toBe(true);
   await secrets.expectErased();
 });

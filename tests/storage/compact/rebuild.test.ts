@@ -251,3 +251,25 @@ test.each([true, false])('a manifest keeps whether the state of a copy is checke
   reopen(at);
   expect([at.log.savedState!.index, at.log.savedState!.isChecked === true]).toEqual([14, isStateChecked]);
 });
+
+test.each([1, 2, 3, 4])(
+  'a batch that must begin a segment does so in a copy whose first piece has %d entries',
+  (count) => {
+    const { log, queue, store } = bench();
+    store.configure(log, { ...LOG_CONFIG, beginsSegment: (batch) => batch.equals(others[2]!.bytes) });
+    const rebuild = log.rebuild(beginning);
+    add(rebuild, others.slice(0, count), queue);
+    add(rebuild, others.slice(count), queue);
+    finish(rebuild, edge);
+    queue.pass(1000);
+    expect(log.segments.map(({ baseOffset }) => baseOffset)).toEqual([
+      beginning.offset,
+      others[2]!.baseOffset,
+    ]);
+    const next = batchEntry(log);
+    log.append([next]);
+    store.flush();
+    queue.settle();
+    expect(readAll(log, queue)).toEqual(Buffer.concat([...others, next].map(({ bytes }) => bytes)));
+  },
+);
