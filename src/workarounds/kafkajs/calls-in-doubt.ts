@@ -28,7 +28,6 @@ interface Call {
 /** The call of a KafkaJS transaction that the sender has begun to store, or null once the client has its response. */
 const callNotice = peerNotice({
   name: 'gateway.transactional-call',
-  since: '0.9.0',
   body: json<{ readonly transactionalId: string; readonly call: Call | null }>(),
 });
 

@@ -17,8 +17,8 @@ export function forwardOffsets(
   const respond = async (): Promise<unknown> => {
     const shares = Map.groupBy(split.parts, split.targetOf);
     await allEnded([...shares].map(([nodeId, parts]) => split.ask(nodeId, parts).done));
-    const isOver = (): boolean => isCancelled || monotonic.nowMs() >= deadlineMs;
-    await split.repeat((part) => hasMoved(part) && !isOver() && split.recovers(part));
+    // It also waits for a partition that is offline. After the error, a KafkaJS consumer rejoins its group and asks again at once.
+    await split.repeat((part) => hasMoved(part) && !isCancelled && monotonic.nowMs() < deadlineMs);
     return split.response();
   };
   const cancelled = (): void => {

@@ -24,8 +24,8 @@ interface Lane {
   count: number;
   /** Where all of them went; null once one must be repeated. */
   nodeId: number | null;
-  /** The first failure with acks 0 since the last success. Such batches share one search, so that they do not pile up behind each other's. */
-  failedMs: number | null;
+  /** Batches with acks 0 that keep failing share one search, so that they do not pile up behind each other's. */
+  failures: { readonly firstMs: number; lastMs: number } | null;
 }
 
 const keyOf = ({ index, topicId }: Batch): string => `${topicId} ${index}`;
@@ -71,7 +71,7 @@ export class ForwardedProduces {
     const batches = produce.split.parts;
     const { done, ordered } = produce.send();
     const laneOf = (batch: Batch): Lane =>
-      this.#lanes.getOrInsert(keyOf(batch), { count: 0, nodeId: null, failedMs: null });
+      this.#lanes.getOrInsert(keyOf(batch), { count: 0, nodeId: null, failures: null });
     for (const batch of batches) if (laneOf(batch).count++ === 0) laneOf(batch).nodeId = batch.nodeId;
     const mustRepeat = (batch: Batch): boolean => produce.mustRepeat(batch, laneOf(batch));
     const finish = async (): Promise<Response | null | 'close'> => {
@@ -85,8 +85,8 @@ export class ForwardedProduces {
       } finally {
         for (const batch of batches) {
           const lane = laneOf(batch);
-          if (!hasFailed(batch)) lane.failedMs = null;
-          if (--lane.count === 0 && lane.failedMs === null) this.#lanes.delete(keyOf(batch));
+          if (!hasFailed(batch)) lane.failures = null;
+          if (--lane.count === 0 && lane.failures === null) this.#lanes.delete(keyOf(batch));
         }
       }
     };
@@ -163,8 +163,10 @@ class ForwardedProduce {
     // After an election, only the new leader knows which replicas are in sync.
     if (this.#retries || isEarly) return leftMs > 0 && this.split.recovers(batch, lacksReplicas ? acks : 1);
     // With acks 0, giving up loses the records, and a quota may have held the request back for minutes.
-    lane.failedMs ??= nowMs;
-    return nowMs - lane.failedMs < SEARCH_MS_MAX;
+    if (lane.failures === null || nowMs - lane.failures.lastMs > SEARCH_MS_MAX)
+      lane.failures = { firstMs: nowMs, lastMs: nowMs };
+    lane.failures.lastMs = nowMs;
+    return nowMs - lane.failures.firstMs < SEARCH_MS_MAX;
   }
 
   repeat(mustRepeat: (batch: Batch) => boolean): Promise<void> {

@@ -10,13 +10,12 @@ import { reachableBrokers } from '../../handlers/common/topics';
 /** Whether the receiver has room to be the gateway of more KafkaJS clients. */
 const hasRoomCall = peerCall({
   name: 'gateway.has-room',
-  since: '0.9.0',
   request: noBody,
   response: json<boolean>(),
 });
 
 /** The checksum of a client id that has been given a gateway, or its negation once that client has shown itself to be KafkaJS. */
-const clientNotice = peerNotice({ name: 'gateway.client', since: '0.9.0', body: json<number>() });
+const clientNotice = peerNotice({ name: 'gateway.client', body: json<number>() });
 
 export const DIRECT_CLIENT_IDS = 'kafkajs.direct.client.ids';
 

@@ -168,7 +168,8 @@ export class KafkaJsWorkaround implements Workaround {
       // KafkaJS has confused two brokers and left out all records. It would take a response for success.
       if (request.topicData.length === 0) return { response: 'close' };
       if (isListed(context)) noteListedProducer(context);
-      else this.#cluster?.gateways.noteKafkaJs(context);
+      // With acks 0, only Metadata can tell the application that a partition has no leader.
+      else if (request.acks !== 0) this.#cluster?.gateways.noteKafkaJs(context);
     }
     // Only for such batches has the guard checked the transactional id.
     if (request.transactionalId === null || transactionalBatches(request) === null) return store();
@@ -285,11 +286,11 @@ function withGateway(response: Metadata, gateways: Gateways, context: RequestCon
   const gatewayId = gateways.choose(context, listedIds);
   if (gatewayId === null) return response;
   // KafkaJS rejects all its metadata if one partition lacks a leader, and would never learn of another gateway. Java avoids such partitions.
-  const hidden = gateways.knowsAsKafkaJs(context) ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.NONE;
+  const hidesOutages = gateways.knowsAsKafkaJs(context) && !context.broker.fitness.isOutdated;
   const topics = response.topics.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((one) =>
-      one.leaderId >= 0 || one.errorCode === hidden
+      one.leaderId >= 0 || (hidesOutages && one.errorCode === ErrorCode.LEADER_NOT_AVAILABLE)
         ? { ...one, errorCode: ErrorCode.NONE, leaderId: gatewayId }
         : one,
     ),

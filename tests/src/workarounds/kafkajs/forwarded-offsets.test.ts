@@ -7,7 +7,8 @@ import {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
 } from '../../../../protocol';
-import { connectToGateway, INDEXES, type OldClient, threeLeaders } from './old-client';
+import { MovingCluster } from '../../../support/moving-cluster';
+import { connectToGateway, connectVia, INDEXES, type OldClient, threeLeaders } from './old-client';
 
 const versionsOf = ({ versions: [, last] }: { readonly versions: readonly [number, number] }): number[] =>
   Array.from({ length: last + 1 }, (_, version) => version);
@@ -55,4 +56,13 @@ test('a request waits for the successor of a leader that has crashed', async () 
   await client.write('a', { indexes: INDEXES });
   cluster.crash((gatewayId % 3) + 1);
   expect(await endOffsets(client, 3)).toEqual([1, 1, 1]);
+});
+
+test('a request waits for a partition that is offline, so that a consumer does not rejoin without pause', async () => {
+  const cluster = await MovingCluster.with([[1], [2], [4]], { nodeIds: [1, 2, 3, 4] });
+  const client = await connectVia(cluster, 2);
+  await cluster.stop(4);
+  const startMs = cluster.world.scheduler.nowMs;
+  expect(await endOffsets(client, 3)).toEqual([0, 0, -1]);
+  expect(cluster.world.scheduler.nowMs - startMs).toBeGreaterThan(5_000);
 });

@@ -104,14 +104,19 @@ test.each(Object.keys(SICKNESSES).map((name, at) => [name, at + 1] as const))(
         '',
       ]);
       expect(scheduler.nowMs - startMs).toBeLessThan(200);
-      await cluster.pass(random.exponential(1_000));
+      await cluster.pass(random.between(0, 2_000));
     }
   },
 );
 
-test('batches with acks 0 outlast a short restart of their only replica', async () => {
+test('batches with acks 0 outlast a short restart of their only replica, also after a long one', async () => {
   const cluster = await MovingCluster.with([[4]], { nodeIds: [1, 2, 3, 4] });
   const producer = await connectVia(cluster, 2);
+  await cluster.stop(4);
+  producer.send('lost', { acks: 0 });
+  await cluster.pass(SEARCH_MS_MAX + 100);
+  await cluster.until(cluster.launch(4));
+  await cluster.pass(SEARCH_MS_MAX);
   await cluster.stop(4);
   for (const text of 'ab') producer.send(text, { acks: 0 });
   await cluster.pass(2_000);
@@ -123,6 +128,11 @@ test('batches with acks 0 outlast a short restart of their only replica', async 
 test.each([
   ['KafkaJS, which has written,', (client: OldClient) => client.write('a'), true],
   ['KafkaJS, which has read,', (client: OldClient) => client.beginFetch([0], { maxWaitMs: 0 })(), true],
+  [
+    'KafkaJS with acks 0',
+    async (client: OldClient) => [client.send('a', { acks: 0 }), await client.cluster.pass(50)],
+    false,
+  ],
   ['Java 2.0', (client: OldClient) => client.beginFetch([0], { maxWaitMs: 0 }, 8)(), false],
 ])(
   'when its gateway stops, %s is told of a partition without a leader only if it can go on',
@@ -142,6 +152,15 @@ test.each([
     expect([gatewayId! > 0, other]).toEqual([true, isHidden ? gatewayId : -1]);
   },
 );
+
+test('a broker that is cut off names no leaders to KafkaJS', async () => {
+  const cluster = await MovingCluster.with([[1]], { nodeIds: [1, 2, 3] });
+  const client = await connectVia(cluster, 3);
+  await client.write('a');
+  cluster.cut(3, [1, 2]);
+  await cluster.eventually(() => cluster.broker(3).services.fitness.isOutdated);
+  expect(await client.leaderIds()).toEqual([-1]);
+});
 
 test('a leader with a stalled disk still serves reads', async () => {
   const cluster = await MovingCluster.with([[4], [4]], { nodeIds: [1, 2, 3, 4] });
