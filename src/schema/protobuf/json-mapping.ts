@@ -15,7 +15,7 @@ import { PayloadError } from '../errors';
 import type { JsonStyle } from '../format';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue, withCommas } from '../json';
 import { shortestFloat } from './literals';
-import { columnNameOf, entriesOf, isDebeziumDecimal, isStringMap, mapOf, ROW_TIMES } from './rows';
+import { columnNameOf, isDebeziumDecimal, ROW_TIMES } from './rows';
 
 const TYPE_URL_PREFIX = 'type.googleapis.com/';
 const DECIMAL = 'confluent.type.Decimal';
@@ -108,10 +108,6 @@ function convertMessage(value: unknown, type: DescMessage, conversion: Conversio
       if (field.message !== undefined) return convertMessage(item, field.message, conversion);
       return field.scalar === undefined ? item : conversion.scalar(item, field.scalar);
     };
-    if (isRow && field.fieldKind === 'list' && isStringMap(field.message)) {
-      if (!isInput) return mapOf((member as unknown[]).map(convert));
-      if (isMembers(member)) return entriesOf(member).map(convert);
-    }
     if (field.fieldKind === 'list') return Array.isArray(member) ? member.map(convert) : member;
     if (field.fieldKind === 'map') return isMembers(member) ? mapMembers(member, convert) : member;
     return convert(member);

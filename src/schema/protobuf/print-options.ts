@@ -22,7 +22,7 @@ export const compareText = (a: string, b: string): number => (a < b ? -1 : a > b
 
 /** Confluent's own options do not count. */
 const isCustom = ({ path: [first] }: Option): boolean =>
-  first!.isExtension && !first!.name.startsWith('confluent.');
+  first!.isExtension && !/^\.?confluent\./.test(first!.name);
 
 /** How the text format names a field. */
 const keyOf = ({ extendee, form, fullName, name, typeName }: Field): string =>

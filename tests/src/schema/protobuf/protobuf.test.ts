@@ -156,6 +156,7 @@ service Orders {
         ${custom('extensions 5 to 6; option (b).c = 1; extend M { optional int32 f = 6; }')}
         optional int32 x = 1 ${custom('[(d) = 1]')};
         optional int32 y = 2 [${custom('(d) = 1,')} deprecated = true, (confluent.field_meta).doc = "y"];
+        optional int32 z = 3 [(.confluent.field_meta).doc = "z"];
       }
       service S { rpc Get(M) returns (M) { ${custom('option (e) = 1;')} } }`;
     const [full, bare] = [text((part) => part), text(() => '')];
@@ -513,8 +514,12 @@ describe('payloads', () => {
       ['google.type.Date', '{"year":10000}', '{"year":10000,"month":0,"day":0}'],
       ['google.type.TimeOfDay', '{"hours":1}', '"01:00:00"'],
       ['google.type.TimeOfDay', '{"seconds":10,"nanos":120000000}', '"00:00:10.120"'],
-      ['google.protobuf.Timestamp', '"1969-01-02T03:04:05.600Z"', '"1969-01-02T03:04:05.600"'],
-      ['repeated TagsEntry', '[{"key":"k","value":"1"}]', '{"k":1}'],
+      ['google.protobuf.Timestamp', '"1969-01-02T03:04:05.600Z"', '"1969-01-02T03:04:05.600Z"'],
+      [
+        'repeated TagsEntry',
+        '[{"key":"k","value":"1"},{"key":"k","value":"2"}]',
+        '[{"key":"k","value":1},{"key":"k","value":2}]',
+      ],
     ])('the %s %s is %s, and can be encoded again', (type, readable, row) => {
       const payload = bytesOf(type, readable, 'readable');
       expect(column(type).decode(payload, 'row', budget())).toBe(`{"__a_b":${row}}`);
