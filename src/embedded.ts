@@ -322,7 +322,7 @@ export interface BrokerTest {
   removeFault(id?: number): Promise<void>;
   /** Waits until a fault has hit once, or `hits` times. */
   waitForFault(id: number, options?: WaitOptions & { readonly hits?: number | undefined }): Promise<string>;
-  /** Waits until a group of any type has members, or exactly `members`, and all have their assignments. */
+  /** Waits until a group of any type has members, or exactly `members`, and will get the next record. */
   waitForStableGroup(
     group: string,
     options?: WaitOptions & { readonly members?: number | undefined },

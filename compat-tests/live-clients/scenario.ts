@@ -67,7 +67,10 @@ export class Scenario {
 
   async waitUntilConsuming(): Promise<void> {
     await this.waitForGroups('wait-for-stable-group', START_TIMEOUT_MS);
-    await this.forAll((application) => this.#waitForPositions(application));
+    // A group must get the very next records.
+    await this.forAll(async (application) => {
+      if (!hasGroup(application.client)) await this.#waitForPositions(application);
+    });
   }
 
   /**

@@ -128,7 +128,7 @@ export const words: Readonly<Record<string, TestCommand>> = {
     values: { id: faultId, hits: value('number', 'Number of hits to wait for; by default 1'), timeout },
   },
   'wait-for-stable-group': {
-    describe: 'Wait until every member of a group has its assignment',
+    describe: 'Wait until a group has started, so that it gets the next record',
     first: 'group',
     values: { group, members: value('number', 'Also wait for exactly this many members'), timeout },
   },

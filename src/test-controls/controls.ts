@@ -64,8 +64,9 @@ const stateName = /^[A-Za-z0-9][\w. -]{0,99}$/;
 export class TestControls implements Controlled {
   readonly #faults = new Faults();
   readonly #recorder = new Recorder(() => this.#host.monotonic.nowMs());
-  readonly #waits = new Waits({
+  readonly #waits: Waits = new Waits({
     faults: this.#faults,
+    positions: () => this.#clients.positionsObserver(),
     clock: () => this.#host.monotonic,
     brokers: () => this.#brokers.brokers,
   });

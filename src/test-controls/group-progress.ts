@@ -21,6 +21,12 @@ export interface Observation {
   readonly hasWaited?: boolean;
 }
 
+/** Whether the members know where to read the partitions that `matters` selects. `state` continues a summary. */
+export type ObservePositions = (
+  found: GroupDescription,
+  matters: (partition: TopicPartition) => boolean,
+) => Observation;
+
 const PARTITIONS_SHOWN = 10;
 
 export const noGroup = (group: string): Observation => ({
@@ -42,6 +48,7 @@ export async function observeStability(
   cluster: Cluster,
   group: string,
   memberCount: number | undefined,
+  observePositions: ObservePositions,
 ): Promise<Observation> {
   const found = await describe(cluster, group);
   if (found === null) return memberCount === 0 ? { ...noGroup(group), holds: true } : noGroup(group);
@@ -55,7 +62,10 @@ export async function observeStability(
     return { holds: false, state: `${summary(found)}; waiting for a heartbeat of ${late.join(', ')}` };
   if (type === 'share' && members.every(({ assigned }) => assigned.length === 0))
     return { holds: false, state: `${summary(found)}; no partition is assigned` };
-  return { holds: true, state: summary(found) };
+  // The broker keeps the positions of a share group.
+  const stored = offsetsByKey(type === 'share' ? await groupOffsets(cluster, group, found) : []);
+  const { holds, state: note } = observePositions(found, (one) => !stored.has(partitionKey(one)));
+  return { holds, state: summary(found) + note };
 }
 
 /**
@@ -68,6 +78,7 @@ export async function observeLag(
   cluster: Cluster,
   group: string,
   only: string | undefined,
+  observePositions: ObservePositions,
 ): Promise<Observation> {
   const found = await describe(cluster, group);
   if (found === null) return noGroup(group);
@@ -75,7 +86,7 @@ export async function observeLag(
   if (only === undefined && !['Stable', 'Empty'].includes(found.state))
     return { holds: false, state: summary(found) };
   const offsets = await groupOffsets(cluster, group, found);
-  const used = [...offsets, ...found.members.flatMap(({ assigned }) => assigned)].map(({ topic }) => topic);
+  const used = [...offsets, ...partitionsOf(found)].map(({ topic }) => topic);
   const { topics } = await cluster.describe(only === undefined ? [...new Set(used)] : [only]);
   const partitions = topics
     .filter(({ errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
@@ -85,9 +96,22 @@ export async function observeLag(
     return { holds: false, state: `${summary(found)}; ${reason}` };
   }
   const behind = await describeLags(cluster, partitions, offsets);
-  const more = behind.length > PARTITIONS_SHOWN ? [`and ${behind.length - PARTITIONS_SHOWN} more`] : [];
-  const details = behind.length === 0 ? ['its lag is 0'] : [...behind.slice(0, PARTITIONS_SHOWN), ...more];
-  return { holds: behind.length === 0, state: [summary(found), ...details].join('; ') };
+  if (behind.length > 0) return { holds: false, state: `${summary(found)}; ${listed(behind, '; ')}` };
+  const stored = offsetsByKey(offsets);
+  const isUnset = (one: TopicPartition) =>
+    one.topic === (only ?? one.topic) && !stored.has(partitionKey(one));
+  const { holds, state: note } = observePositions(found, isUnset);
+  return { holds, state: `${summary(found)}; its lag is 0${note}` };
+}
+
+export const partitionsOf = ({ members }: GroupDescription): readonly TopicPartition[] =>
+  members.flatMap(({ assigned }) =>
+    assigned.flatMap(({ partitions, topic }) => partitions.map((partition) => ({ topic, partition }))),
+  );
+
+export function listed(texts: readonly string[], separator: string): string {
+  const more = texts.length > PARTITIONS_SHOWN ? [`and ${texts.length - PARTITIONS_SHOWN} more`] : [];
+  return [...texts.slice(0, PARTITIONS_SHOWN), ...more].join(separator);
 }
 
 /** One text for each partition that has records left, or an offset beyond its end. */

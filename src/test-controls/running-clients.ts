@@ -1,9 +1,11 @@
 /** Decides what `reset`, `restore` and `advance` do to clients that keep running, and what the test is told. */
+import { partitionKey, partitionName } from '../client/admin/offsets';
 import type { RequestContext } from '../handlers/common/handler';
 import type { MemberName } from '../host/host';
 import { isRunning } from './common/control-client';
 import { TestControlError } from './common/errors';
 import type { Faults } from './faults';
+import { listed, type ObservePositions, partitionsOf } from './group-progress';
 import { Clearing } from './live/clear';
 import type { LateStarts } from './live/late-starts';
 import { RECONNECT_MS } from './live/links';
@@ -16,6 +18,8 @@ import type { TestWorld } from './storage';
 const OPTION = '--live-clients (liveClients in Node and Java, live_clients in Python)';
 const CLIENTS_SHOWN = 5;
 const CLASSIC_HEARTBEAT_KEY = 12;
+/** A member that seeks and then pauses never shows its position, so a wait ends with a warning after this time. */
+const POSITION_MS_MAX = 10_000;
 
 export interface RunningClientsOptions {
   /** The option `--live-clients`. */
@@ -161,6 +165,30 @@ export class RunningClients {
     watch.consumers.afterReset();
     // The next test may create a kept topic again, with other settings.
     if (watch.setup.isExplicit) watch.originals = new Map();
+  }
+
+  /** For one wait, which begins now. */
+  positionsObserver(): ObservePositions {
+    const [operations, { members, positions }] = [this.#operations, this.watch];
+    const startMs = this.options.nowMs();
+    return (found, matters) => {
+      if (!operations.hasWholeCluster) return { holds: true, state: '; its positions are unknown' };
+      const group = members.survey(operations.brokers()).find(({ groupId }) => groupId === found.group);
+      const assigned = new Set(partitionsOf(found).map(partitionKey));
+      const subscribed = group === undefined ? partitionsOf(found) : operations.partitionsOf(group.topics);
+      const unassigned = subscribed.filter((one) => !assigned.has(partitionKey(one)));
+      const missing =
+        group?.isShare === false ? [...unassigned, ...positions.missing(group, true)] : subscribed;
+      const names = [...new Set(missing.filter(matters).map(partitionName))];
+      if (names.length === 0) return { holds: true, state: '' };
+      const lack = `no member has begun to read ${listed(names, ', ')}`;
+      const isOver = this.options.nowMs() >= Math.max(startMs, group?.assignedMs ?? 0) + POSITION_MS_MAX;
+      if (isOver)
+        this.options.warn(
+          `Group ${found.group} may skip the next records: ${lack}. A consumer chooses its position only while it is polled`,
+        );
+      return { holds: isOver, state: `; ${lack}` };
+    };
   }
 
   /** What the controls know about the consumers of a group, of a topic, or about all. */

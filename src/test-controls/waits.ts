@@ -8,7 +8,13 @@ import { controlClient, runningOf } from './common/control-client';
 import { TestControlError, WaitTimeoutError } from './common/errors';
 import { durationMs } from './fault-rule';
 import type { Faults } from './faults';
-import { noGroup, type Observation, observeLag, observeStability } from './group-progress';
+import {
+  noGroup,
+  type Observation,
+  type ObservePositions,
+  observeLag,
+  observeStability,
+} from './group-progress';
 
 export interface WaitOptions {
   /** Milliseconds, or a duration such as `5s`; 0 checks once. */
@@ -21,6 +27,7 @@ export type LagWait = WaitOptions & { readonly topic?: string | undefined };
 
 export interface WaitContext {
   readonly faults: Faults;
+  positions(): ObservePositions;
   clock(): MonotonicClock;
   brokers(): readonly RunningBroker[];
 }
@@ -64,14 +71,18 @@ export class Waits {
   async forStableGroup(group: string, options: StableWait = {}): Promise<string> {
     const members = countOf(options, 'members', 0);
     const goal = `group ${group} to be stable${members === undefined ? '' : ` with ${counted(members, 'member')}`}`;
+    const positions = this.#context.positions();
     return this.until(goal, options, ['members'], () =>
-      this.#observeGroup(group, members === 0, (cluster) => observeStability(cluster, group, members)),
+      this.#observeGroup(group, members === 0, (cluster) =>
+        observeStability(cluster, group, members, positions),
+      ),
     );
   }
 
   async forZeroLag(group: string, options: LagWait = {}): Promise<string> {
+    const positions = this.#context.positions();
     return this.until(`the lag of group ${group} to be 0`, options, ['topic'], () =>
-      this.#observeGroup(group, false, (cluster) => observeLag(cluster, group, options.topic)),
+      this.#observeGroup(group, false, (cluster) => observeLag(cluster, group, options.topic, positions)),
     );
   }
 
@@ -81,7 +92,7 @@ export class Waits {
       // Twice, because one group may write to the topic of another that was checked before it.
       for (const group of [...groups, ...groups]) {
         const seen = await this.#observeGroup(group, true, (cluster) =>
-          observeLag(cluster, group, undefined),
+          observeLag(cluster, group, undefined, () => ({ holds: true, state: '' })),
         );
         if (!seen.holds) return seen;
       }

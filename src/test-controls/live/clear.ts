@@ -1,12 +1,12 @@
 /** `reset` with `--live-clients`: empties the brokers by ordinary operations, so that no client has to recover. */
 import { ErrorCode } from '../../../protocol';
-import { offsetsByKey, partitionKey } from '../../client/admin/offsets';
+import { offsetsByKey } from '../../client/admin/offsets';
 import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
 import type { MetadataImage, TopicImage } from '../../metadata/types';
 import { TestControlError } from '../common/errors';
 import type { Reseeding } from '../common/reseeding';
 import { removeAccess, restoreConfigs, restoreQuotas } from './clear-settings';
-import { clientsOf, type LiveGroup, needsTopic } from './members';
+import { type LiveGroup, needsTopic } from './members';
 import { type Operations, type PartitionOffset, TIMEOUT_MS } from './operations';
 import { lostSettings } from './setup';
 import type { ClientWatch } from './watch';
@@ -110,10 +110,11 @@ export class Clearing {
           ),
         ),
     );
-    await operations.until(
-      () => !groups.some((group) => this.#isStarting(group, groups, starts)),
-      STARTING_MS_MAX,
-    );
+    // A consumer that has just found no committed offset would look up the latest one after the test has sent.
+    const isStarting = (group: LiveGroup): boolean =>
+      watch.links.nowMs() <= group.startedMs + STARTING_MS_MAX &&
+      watch.positions.missing(group, false).length > 0;
+    await operations.until(() => !groups.some(isStarting), STARTING_MS_MAX);
     await seeds?.reapply(operations.brokers()[0]!, { starts: offsetsByKey(starts), liveGroupIds });
     watch.keptTopics.ids = new Set(kept.filter(({ name }) => !seedNames.has(name)).map(({ id }) => id));
     watch.keptTopics.irreplaceableIds = new Set(
@@ -156,21 +157,6 @@ export class Clearing {
     if (topic === undefined) await this.operations.createTopic(declared);
     else if (topic.partitions.length < partitions.length)
       await this.operations.addPartitions(name, partitions.length);
-  }
-
-  /** A consumer that has just found no committed offset would look up the latest one after the test has sent. */
-  #isStarting(group: LiveGroup, all: readonly LiveGroup[], starts: readonly PartitionOffset[]): boolean {
-    const { links } = this.watch;
-    if (links.nowMs() > group.startedMs + STARTING_MS_MAX) return false;
-    const clients = clientsOf([group]);
-    const own = links.live().filter(({ client }) => clients.includes(client));
-    // A fetch names no group, so the groups that share a client id are counted together.
-    const sharing = all.filter((other) => clientsOf([other]).some((client) => clients.includes(client)));
-    return starts.some((start) => {
-      if (!group.topics.includes(start.topic)) return false;
-      const readerCount = own.filter(({ readings }) => readings.has(partitionKey(start))).length;
-      return readerCount < sharing.filter(({ topics }) => topics.includes(start.topic)).length;
-    });
   }
 
   /** After a failover, groups and transactions would otherwise be overlooked. */

@@ -18,6 +18,7 @@ export interface Reading {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
+  readonly atMs: number;
   /** The first Fetch of this connection for the partition had no leader epoch. */
   readonly beganWithoutEpoch?: boolean;
   /** Until when the consumer counts as polling; null in a fetch session, where any request of the link renews it. */
@@ -35,8 +36,11 @@ export class Link {
   readonly connection: ConnectionInfo;
   /** By `partitionKey`. */
   readonly readings = new Map<string, Reading>();
+  /** By `partitionKey`: when it last got a response to ListOffsets. */
+  readonly lookUpsMs = new Map<string, number>();
   /** The topics that it has created or looked up. */
   readonly namedTopics = new Set<string>();
+  fetchedMs = 0;
   activeUntilMs = 0;
   /** The last one that it has used. */
   transactionalId: string | null = null;
@@ -79,6 +83,15 @@ export class Link {
 
   get writtenTopics(): readonly string[] {
     return [...(this.connection.activity?.writes?.keys() ?? [])];
+  }
+
+  /** The offset from which it reads a partition, if it has fetched that since this time. */
+  offsetFetchedSince(sinceMs: number, key: string): number | undefined {
+    const reading = this.readings.get(key);
+    if (reading === undefined) return undefined;
+    return (reading.activeUntilMs === null ? this.fetchedMs : reading.atMs) >= sinceMs
+      ? reading.offset
+      : undefined;
   }
 
   noteTopics(topics: readonly { readonly name: string | null }[]): void {

@@ -32,6 +32,8 @@ export interface LiveGroup {
   startingClient: string | null;
   /** When a member last found a partition without a committed offset. */
   startedMs: number;
+  /** When a member last joined or got an assignment. Its earlier positions may not count any more. */
+  assignedMs: number;
 }
 
 export class Members {
@@ -72,6 +74,11 @@ export class Members {
     if (members === undefined || leaving === undefined) return;
     for (const [id, { lastSeenMs, link }] of members)
       if (id === memberId || (link === leaving.link && lastSeenMs <= leaving.firstSeenMs)) members.delete(id);
+  }
+
+  assigned(groupId: string): void {
+    const group = this.#groups.get(groupId);
+    if (group !== undefined) group.assignedMs = this.links.nowMs();
   }
 
   fetchedOffsets(groupId: string, { client }: Link, hasFoundAll: boolean): void {
@@ -154,6 +161,7 @@ export class Members {
       startsAtEarliest: false,
       startingClient: null,
       startedMs: Number.NEGATIVE_INFINITY,
+      assignedMs: this.links.nowMs(),
     };
     this.#groups.set(groupId, group);
     return group;

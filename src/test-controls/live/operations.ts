@@ -64,6 +64,14 @@ export class Operations {
     );
   }
 
+  /** Leaves out the topics that do not exist. */
+  partitionsOf(topics: readonly string[]): readonly TopicPartition[] {
+    const { topicsByName } = this.metadata.image;
+    return topics.flatMap(
+      (topic) => topicsByName.get(topic)?.partitions.map(({ index }) => ({ topic, partition: index })) ?? [],
+    );
+  }
+
   leaderOf(
     topicId: string,
     index: number,

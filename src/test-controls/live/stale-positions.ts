@@ -32,10 +32,6 @@ export class StalePositions {
 
   constructor(private readonly nowMs: () => number) {}
 
-  get isEmpty(): boolean {
-    return this.#pending.size === 0;
-  }
-
   /** @param log  The partition after the rewind. */
   add(position: OldPosition, log: LogRange): void {
     const key = partitionKey(position);

@@ -8,6 +8,7 @@ import {
   ErrorCode,
   type FetchRequest,
   type FindCoordinatorRequest,
+  type HeartbeatResponse,
   type LeaveGroupRequest,
   type ListOffsetsRequest,
   type ListOffsetsResponse,
@@ -36,6 +37,7 @@ import { LateStarts } from './late-starts';
 import { type Link, Links } from './links';
 import { type LiveGroup, Members } from './members';
 import type { Operations } from './operations';
+import { Positions } from './positions';
 import { asRebalance } from './rejoin';
 import { Setup } from './setup';
 import { StalePositions } from './stale-positions';
@@ -52,9 +54,12 @@ interface WriterRequest {
   readonly v3AndBelowTransactionalId?: string;
 }
 
+type MemberResponse = HeartbeatResponse & { readonly assignment?: unknown; readonly activeTasks?: unknown };
+
 export class ClientWatch {
   readonly links: Links;
   readonly members: Members;
+  readonly positions: Positions;
   readonly setup: Setup;
   readonly consumers: Consumers;
   readonly lateStarts: LateStarts;
@@ -75,6 +80,7 @@ export class ClientWatch {
   ) {
     this.links = new Links(nowMs);
     this.members = new Members(this.links);
+    this.positions = new Positions(this.links, this.members, operations);
     this.keptTopics = new KeptTopics(operations, this.topicIds);
     this.setup = new Setup(operations, (name) => this.consumers.hasAnyOf(name));
     this.consumers = new Consumers(this.setup, this.links, operations, clears, warn);
@@ -192,7 +198,12 @@ export class ClientWatch {
   #ofMember(inner: Handler, request: MemberRequest, context: RequestContext): Handled<unknown> {
     const handled = inner.handle(request, context);
     const mustKeepId = this.consumers.mustKeepId(request, this.links.of(context));
-    return mustKeepId ? withResponse(handled, asRebalance) : handled;
+    return withResponse<MemberResponse>(handled, (response) => {
+      const hasJoined = inner.apiKey === Key.joinGroup && response.errorCode === ErrorCode.NONE;
+      if (hasJoined || (request.memberEpoch !== undefined && (response.assignment ?? response.activeTasks)))
+        this.members.assigned(request.groupId);
+      return mustKeepId ? asRebalance(response) : response;
+    });
   }
 
   /** See `Consumers.intercept`. */
@@ -231,7 +242,11 @@ export class ClientWatch {
     // A client that does not wait for records only inspects the log.
     if (request.maxWaitMs <= 0) return request;
     const link = this.links.of(context);
-    link.activeUntilMs = this.links.nowMs() + request.maxWaitMs + FETCH_GAP_MS;
+    // Only an incremental fetch continues the partitions of the last one.
+    if (request.sessionEpoch <= 0)
+      for (const one of link.readings.values()) one.activeUntilMs ??= link.activeUntilMs;
+    link.fetchedMs = this.links.nowMs();
+    link.activeUntilMs = link.fetchedMs + request.maxWaitMs + FETCH_GAP_MS;
     const activeUntilMs = request.sessionEpoch >= 0 ? null : link.activeUntilMs;
     for (const forgotten of request.forgottenTopicsData) {
       const topic = findTopic(context, forgotten)?.name ?? '';
@@ -253,6 +268,7 @@ export class ClientWatch {
           topic: topic.name,
           partition,
           offset: asOffset(fetchOffset),
+          atMs: link.fetchedMs,
           beganWithoutEpoch,
           activeUntilMs,
         };
@@ -328,7 +344,6 @@ export class ClientWatch {
     const link = this.links.of(context);
     const first = request.topics[0]?.partitions[0];
     this.members.listedOffsets(link, asTimestamp(first?.timestamp ?? 0) === earliestTimestamp);
-    if (this.stalePositions.isEmpty) return handled;
     const latest = new Map<string, number | undefined>();
     for (const { name, partitions } of request.topics)
       for (const { partitionIndex, timestamp } of partitions) {
@@ -341,8 +356,11 @@ export class ClientWatch {
       topics: response.topics.map(({ name, partitions }) => ({
         name,
         partitions: partitions.map((one) => {
-          const offset = latest.get(partitionKey({ topic: name, partition: one.partitionIndex }));
-          if (offset === undefined || one.errorCode !== ErrorCode.NONE) return one;
+          if (one.errorCode !== ErrorCode.NONE) return one;
+          const key = partitionKey({ topic: name, partition: one.partitionIndex });
+          link.lookUpsMs.set(key, this.links.nowMs());
+          const offset = latest.get(key);
+          if (offset === undefined) return one;
           return context.header.apiVersion === 0 ? { ...one, oldStyleOffsets: [offset] } : { ...one, offset };
         }),
       })),

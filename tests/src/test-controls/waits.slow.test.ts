@@ -20,6 +20,7 @@ import { moveShareGroup } from '../../../src/client/admin/share-groups';
 import { Cluster } from '../../../src/client/cluster';
 import { Broker, type BrokerOptions } from '../../../src/embedded';
 import { waitUntil } from '../../support/wait';
+import { fetchAt } from './live/controlled-site';
 
 const once = { timeout: 0 };
 const seed = [
@@ -156,11 +157,13 @@ test.each(['consumer', 'share', 'streams'] as const)(
           { ...member, memberEpoch, endpointInformationEpoch: 0, ...(memberEpoch === 0 && joining) },
         ),
     };
+    const first = { partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000 };
     let epoch = 0;
     const state = await waitUntil('a stable group', async () => {
       const { errorMessage, memberEpoch } = await heartbeats[type](epoch);
       expect(errorMessage).toBeNull();
       epoch = memberEpoch;
+      if (type !== 'share') await fetchAt(cluster, [0], { topics: [{ topic: 't', partitions: [first] }] });
       return broker.test.waitForStableGroup('g', once);
     });
     expect(state).toBe(`${type} group g is Stable with 1 member`);

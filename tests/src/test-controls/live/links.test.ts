@@ -78,7 +78,7 @@ test.each([
 );
 
 test('a consumer that returns takes over the partition from one interrupted link of its client', () => {
-  const reading = { topic: 'orders', partition: 0, offset: 0, activeUntilMs: null };
+  const reading = { topic: 'orders', partition: 0, offset: 0, atMs: 0, activeUntilMs: null };
   const old = ['a', 'b', 'a', 'a', 'a'].map((id) => connections.open(id));
   for (const [at, link] of old.entries())
     connections.links.noteReading(link, at === 2 ? 'other' : 'key', reading);

@@ -42,7 +42,7 @@ test('the latest offset is that of the rewind only from the rejection to the nex
     undefined,
   ]);
   expect(stale.admits(link, KEY, 4)).toBe(true);
-  expect([stale.latestFor(link, KEY), stale.isEmpty]).toEqual([undefined, true]);
+  expect([stale.latestFor(link, KEY), stale.all()]).toEqual([undefined, []]);
 });
 
 test('consumers that share a client id are corrected one by one', () => {
@@ -88,7 +88,7 @@ test.each([
 test('a rejected position belongs to its connection, until that continues at any other offset', () => {
   const [stale, link] = [withPositions([6, 6]), linkOf('app')];
   expect([link, linkOf('app'), link].map((one) => stale.admits(one, KEY, 6))).toEqual([false, true, false]);
-  expect([stale.isEmpty, stale.admits(link, KEY, 9), stale.isEmpty]).toEqual([false, true, true]);
+  expect([stale.all().length, stale.admits(link, KEY, 9), stale.all().length]).toEqual([1, true, 0]);
 });
 
 test('one rejected consumer decides the latest offset of its client id, as long as it runs', () => {
