@@ -289,7 +289,7 @@ export interface BrokerTest {
   restore(name: string): Promise<void>;
   /**
    * Deletes all records but the seeds, removes all faults, and returns to real time. The topics of running consumers
-   * stay, and with `liveClients` also those of the application. After a failure, that gets time to finish its work.
+   * stay, and with `liveClients` also those of the application. The reset first waits until that has caught up.
    */
   reset(options?: { readonly afterFailure?: boolean | undefined }): Promise<void>;
   /** Starts recording client requests. */

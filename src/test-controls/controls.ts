@@ -32,13 +32,6 @@ import { Settling } from './settling';
 import type { TestWorld } from './storage';
 import { type FaultWait, type LagWait, type StableWait, Waits } from './waits';
 
-/** How long the application may take to finish the records of a failed test. Most clients commit every 5 s. */
-const FAILED_DRAIN_MS = 6_000;
-/** The same for a record whose result no test has waited for, from when it was sent. */
-const PENDING_DRAIN_MS = 250;
-/** After a failure such a record gets this long in any case, because an automatic commit can come before the result. */
-const FAILED_PENDING_MS = 3_000;
-
 export { TestControlError };
 
 /** The result of a command that may affect running clients; undefined if there is nothing to say. */
@@ -64,7 +57,7 @@ const stateName = /^[A-Za-z0-9][\w. -]{0,99}$/;
 export class TestControls implements Controlled {
   readonly #faults = new Faults();
   readonly #recorder = new Recorder(() => this.#host.monotonic.nowMs());
-  readonly #waits: Waits = new Waits({
+  readonly #waits = new Waits({
     faults: this.#faults,
     positions: () => this.#clients.positionsObserver(),
     clock: () => this.#host.monotonic,
@@ -578,16 +571,9 @@ export class TestControls implements Controlled {
 
   /** What the application writes after a reset would count as the next test's. */
   async #finishWork(hasFailed: boolean): Promise<void> {
-    const pendingMs = this.#records.beforeReset() ?? Number.POSITIVE_INFINITY;
-    const drainMs = hasFailed ? FAILED_DRAIN_MS : Math.floor(PENDING_DRAIN_MS - pendingMs);
     const groups = this.#clients.beforeReset(hasFailed);
-    if (drainMs <= 0 || groups.length === 0) return;
-    for (const end of [...this.#stalled]) end();
-    const leastMs = hasFailed ? FAILED_PENDING_MS - pendingMs : 0;
-    await Promise.all([
-      this.#waits.drain(groups, drainMs),
-      leastMs > 0 && new Promise<void>((resume) => void this.#host.monotonic.after(leastMs, resume)),
-    ]);
+    if (groups.length > 0) for (const end of [...this.#stalled]) end();
+    await this.#clients.catchUp(groups, hasFailed);
   }
 
   async #startOver(replaceData: () => Promise<readonly string[]>): Promise<Warned> {

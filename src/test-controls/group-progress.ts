@@ -1,7 +1,7 @@
 /** Checks whether a group of any type is stable, and whether it has consumed everything. */
 import { ErrorCode } from '../../protocol';
 import { findGroup, type GroupDescription } from '../client/admin/group-descriptions';
-import { type GroupOffset, groupOffsets } from '../client/admin/lag';
+import { groupOffsets } from '../client/admin/lag';
 import {
   logRanges,
   offsetsByKey,
@@ -12,6 +12,7 @@ import {
 import type { Cluster } from '../client/cluster';
 import { firstRecordFinder, measureLags } from '../client/status/unread';
 import { counted } from '../text/counted';
+import type { PartitionOffset } from './live/operations';
 
 /** `state` describes what was seen, whether or not the condition holds. */
 export interface Observation {
@@ -115,10 +116,10 @@ export function listed(texts: readonly string[], separator: string): string {
 }
 
 /** One text for each partition that has records left, or an offset beyond its end. */
-async function describeLags(
+export async function describeLags(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
-  offsets: readonly GroupOffset[],
+  offsets: readonly PartitionOffset[],
 ): Promise<readonly string[]> {
   const stored = offsetsByKey(offsets);
   const unset = partitions

@@ -30,8 +30,6 @@ export interface Arrived {
 type Condition = (record: RecordJson) => boolean;
 
 export class RecordControls {
-  /** When the test last sent a record, unless it has received records since. On the monotonic clock. */
-  #pendingSinceMs: number | null = null;
   #test = 0;
   readonly #writers: SpareClient;
   readonly #readers: SpareClient;
@@ -43,13 +41,6 @@ export class RecordControls {
   ) {
     this.#writers = new SpareClient(operations, TIMEOUT_MS);
     this.#readers = new SpareClient(operations, REQUEST_TIMEOUT_MS);
-  }
-
-  /** Returns how long ago the test sent a record whose result it has not waited for, or null. */
-  beforeReset(): number | null {
-    const sinceMs = this.#pendingSinceMs;
-    this.#pendingSinceMs = null;
-    return sinceMs === null ? null : this.operations.services.host.monotonic.nowMs() - sinceMs;
   }
 
   /** Pending waits forget what they have read. */
@@ -69,7 +60,6 @@ export class RecordControls {
         mayFailOver: metadata.image.brokers.size > 1,
         schemas: () => this.loadSchemas(broker),
       });
-      this.#pendingSinceMs = host.monotonic.nowMs();
       release(true);
       return sent;
     } catch (error) {
@@ -96,7 +86,6 @@ export class RecordControls {
     try {
       const goal = `${counted(count, 'record')} of ${name}`;
       await this.waits.until(goal, options, OPTIONS, (leftMs) => watch.observe(leftMs));
-      if (count > 0) this.#pendingSinceMs = null;
       const { tail } = watch;
       watch.close(true);
       const warnings = tail?.warnings ?? [];

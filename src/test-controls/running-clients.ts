@@ -6,10 +6,11 @@ import { isRunning } from './common/control-client';
 import { TestControlError } from './common/errors';
 import type { Faults } from './faults';
 import { listed, type ObservePositions, partitionsOf } from './group-progress';
+import { catchUp } from './live/catch-up';
 import { Clearing } from './live/clear';
 import type { LateStarts } from './live/late-starts';
 import { RECONNECT_MS } from './live/links';
-import { clientsOf, type SeenMember } from './live/members';
+import { clientsOf, type LiveGroup, type SeenMember } from './live/members';
 import { Operations } from './live/operations';
 import { Rewind } from './live/rewind';
 import { ClientWatch } from './live/watch';
@@ -147,16 +148,25 @@ export class RunningClients {
   }
 
   /** Call before `rewind` or `clear`. Returns the groups whose work may still reach the next test. */
-  beforeReset(hasFailed: boolean): readonly string[] {
-    const { consumers, lateStarts, members, setup } = this.watch;
+  beforeReset(hasFailed: boolean): readonly LiveGroup[] {
+    const { consumers, members, setup } = this.watch;
     // Without the option nothing says that an application is running, so only a marked setup declares topics.
     if (setup.isOpen) setup.endAtReset(this.#clearing?.declarations() ?? (() => null));
     setup.beforeReset(hasFailed);
     consumers.beforeReset(hasFailed);
-    lateStarts.clear();
-    const all = members.live().map(({ groupId }) => groupId);
-    const ofApplication = all.filter((groupId) => !consumers.isOfTests(groupId));
-    return ofApplication.length === 0 && this.options.isLive ? all : ofApplication;
+    const { isLive } = this.options;
+    const all = members.survey(this.#operations.brokers());
+    // With the option, or after a failure, the application may also be one that a test has started.
+    const ofApplication = all.filter(({ groupId }) =>
+      isLive || hasFailed ? !consumers.isOfTests(groupId) : consumers.hasApplication(groupId),
+    );
+    return ofApplication.length === 0 && isLive && hasFailed ? all : ofApplication;
+  }
+
+  async catchUp(groups: readonly LiveGroup[], hasFailed: boolean): Promise<void> {
+    for (const warning of await catchUp(groups, hasFailed, this.watch, this.#operations))
+      this.options.warn(warning);
+    this.watch.lateStarts.clear();
   }
 
   afterReset(): void {
@@ -177,8 +187,7 @@ export class RunningClients {
       const assigned = new Set(partitionsOf(found).map(partitionKey));
       const subscribed = group === undefined ? partitionsOf(found) : operations.partitionsOf(group.topics);
       const unassigned = subscribed.filter((one) => !assigned.has(partitionKey(one)));
-      const missing =
-        group?.isShare === false ? [...unassigned, ...positions.missing(group, true)] : subscribed;
+      const missing = group === undefined ? subscribed : [...unassigned, ...positions.missing(group, true)];
       const names = [...new Set(missing.filter(matters).map(partitionName))];
       if (names.length === 0) return { holds: true, state: '' };
       const lack = `no member has begun to read ${listed(names, ', ')}`;

@@ -86,23 +86,6 @@ export class Waits {
     );
   }
 
-  /** Waits until the groups have no lag. It also resolves if the timeout expires. */
-  async drain(groups: readonly string[], timeout: number): Promise<void> {
-    const observe = async (): Promise<Observation> => {
-      // Twice, because one group may write to the topic of another that was checked before it.
-      for (const group of [...groups, ...groups]) {
-        const seen = await this.#observeGroup(group, true, (cluster) =>
-          observeLag(cluster, group, undefined, () => ({ holds: true, state: '' })),
-        );
-        if (!seen.holds) return seen;
-      }
-      return { holds: true, state: '' };
-    };
-    await this.until('the application', { timeout }, [], observe).catch((error: unknown) => {
-      if (!(error instanceof WaitTimeoutError)) throw error;
-    });
-  }
-
   async #observeGroup(
     group: string,
     holdsIfMissing: boolean,

@@ -244,6 +244,10 @@ export class Consumers {
   isLate(groupId: string): boolean {
     if (this.#resetCount === 0 || this.setup.isOpen || this.#groups.get(groupId)?.offsets.size !== 0)
       return false;
+    return this.hasApplication(groupId);
+  }
+
+  hasApplication(groupId: string): boolean {
     return this.#running(groupId).some(({ isOfApplication }) => isOfApplication);
   }
 

@@ -9,6 +9,8 @@ const NOTES_MAX = 20;
 export class LateStarts {
   /** By client and partition: the group that has no offset there. A fetch names no group. */
   readonly #starting = new Map<string, string>();
+  /** By group and partition: where it began to read for lack of an offset. It has received no earlier record. */
+  readonly #firstOffsets = new Map<string, number>();
   /** By group and topic. */
   readonly #notes = new Map<
     string,
@@ -19,7 +21,12 @@ export class LateStarts {
 
   clear(): void {
     this.#starting.clear();
+    this.#firstOffsets.clear();
     this.#notes.clear();
+  }
+
+  firstOffset(group: string, partition: TopicPartition): number | undefined {
+    return this.#firstOffsets.get(`${group} ${partitionKey(partition)}`);
   }
 
   foundNoOffset(group: string, { client }: Link, partition: TopicPartition): void {
@@ -32,20 +39,22 @@ export class LateStarts {
     const group = this.#starting.get(key);
     if (group === undefined) return;
     this.#starting.delete(key);
+    if (this.#firstOffsets.size < STARTING_MAX)
+      this.#firstOffsets.getOrInsert(`${group} ${partitionKey(reading)}`, reading.offset);
     this.#note(group, reading, reading.offset, 'auto.offset.reset');
   }
 
   /** Call before a member joins. The broker itself chooses where a share group starts. */
   joinsShareGroup(group: string, topics: readonly string[]): void {
     const { operations } = this;
-    const setting = 'share.auto.offset.reset';
-    if (operations.groupView(group) !== undefined) return;
-    if ((operations.groupSetting(group, setting) ?? 'latest') !== 'latest') return;
-    for (const topic of topics)
-      for (const { index } of operations.metadata.image.topicsByName.get(topic)?.partitions ?? []) {
-        const partition = { topic, partition: index };
-        this.#note(group, partition, operations.logOf(partition)?.highWatermark ?? 0, setting);
-      }
+    if (operations.groupView(group) !== undefined || !operations.startsSharesAtLatest(group)) return;
+    for (const partition of operations.partitionsOf(topics))
+      this.#note(
+        group,
+        partition,
+        operations.logOf(partition)?.highWatermark ?? 0,
+        'share.auto.offset.reset',
+      );
   }
 
   explain(only: { readonly group?: string | undefined; readonly topic?: string | undefined }): string[] {

@@ -41,6 +41,8 @@ export class Link {
   /** The topics that it has created or looked up. */
   readonly namedTopics = new Set<string>();
   fetchedMs = 0;
+  /** An incremental fetch continues only the partitions that were named since then. */
+  fullFetchMs = 0;
   activeUntilMs = 0;
   /** The last one that it has used. */
   transactionalId: string | null = null;
@@ -89,9 +91,8 @@ export class Link {
   offsetFetchedSince(sinceMs: number, key: string): number | undefined {
     const reading = this.readings.get(key);
     if (reading === undefined) return undefined;
-    return (reading.activeUntilMs === null ? this.fetchedMs : reading.atMs) >= sinceMs
-      ? reading.offset
-      : undefined;
+    const isInSession = reading.activeUntilMs === null && reading.atMs >= this.fullFetchMs;
+    return (isInSession ? this.fetchedMs : reading.atMs) >= sinceMs ? reading.offset : undefined;
   }
 
   noteTopics(topics: readonly { readonly name: string | null }[]): void {

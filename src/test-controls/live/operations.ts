@@ -56,6 +56,10 @@ export class Operations {
       ?.trim();
   }
 
+  startsSharesAtLatest(groupId: string): boolean {
+    return (this.groupSetting(groupId, 'share.auto.offset.reset') ?? 'latest') === 'latest';
+  }
+
   /** Without those of the coordinators and the schema registry. */
   topics(): readonly TopicImage[] {
     const { image } = this.metadata;
@@ -86,6 +90,13 @@ export class Operations {
   /** The leader's log, if it is in this process. */
   logOf({ partition, topic }: TopicPartition): Partition | undefined {
     return this.leaderOf(this.metadata.image.topicsByName.get(topic)?.id ?? '', partition)?.log;
+  }
+
+  /** undefined until a member has fetched the partition. The offset is stored only with the first acknowledgement. */
+  shareStartOf(groupId: string, { partition, topic }: TopicPartition): number | undefined {
+    const topicId = this.metadata.image.topicsByName.get(topic)?.id ?? '';
+    const shares = this.leaderOf(topicId, partition)?.broker.services.shares;
+    return shares?.find({ groupId, topicId, partition })?.share?.startOffset;
   }
 
   isEmpty({ id, partitions }: TopicImage): boolean {

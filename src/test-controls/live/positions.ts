@@ -23,12 +23,14 @@ export class Positions {
   missing(group: LiveGroup, mayBePaused: boolean): readonly TopicPartition[] {
     const { operations } = this;
     const { assignedMs, groupId, topics } = group;
+    const partitions = operations.partitionsOf(topics);
+    if (group.isShare) return partitions.filter((one) => operations.shareStartOf(groupId, one) === undefined);
     const clients = clientsOf([group]);
     const links = this.links.live().filter(({ client }) => clients.includes(client));
     // A fetch names no group, so the groups that share a client id are counted together.
     const sharing = this.members.live().filter((one) => clientsOf([one]).some((id) => clients.includes(id)));
     const committed = offsetsByKey(operations.committedOffsets(groupId));
-    return operations.partitionsOf(topics).filter((partition) => {
+    return partitions.filter((partition) => {
       const [key, log] = [partitionKey(partition), operations.logOf(partition)];
       const isInLog = (offset = -1) =>
         log !== undefined && log.startOffset <= offset && offset <= log.endOffset;

@@ -188,7 +188,7 @@ export class Rewind {
   async #startShares({ groupId }: LiveGroup, logs: readonly LogRange[]): Promise<void> {
     const { operations } = this;
     // Any other policy starts before the new records by itself.
-    if ((operations.groupSetting(groupId, 'share.auto.offset.reset') ?? 'latest') !== 'latest') return;
+    if (!operations.startsSharesAtLatest(groupId)) return;
     const known = new Set<string>();
     await operations.onCoordinator(
       'read the offsets of',

@@ -242,11 +242,9 @@ export class ClientWatch {
     // A client that does not wait for records only inspects the log.
     if (request.maxWaitMs <= 0) return request;
     const link = this.links.of(context);
-    // Only an incremental fetch continues the partitions of the last one.
-    if (request.sessionEpoch <= 0)
-      for (const one of link.readings.values()) one.activeUntilMs ??= link.activeUntilMs;
     link.fetchedMs = this.links.nowMs();
     link.activeUntilMs = link.fetchedMs + request.maxWaitMs + FETCH_GAP_MS;
+    if (request.sessionEpoch <= 0) link.fullFetchMs = link.fetchedMs;
     const activeUntilMs = request.sessionEpoch >= 0 ? null : link.activeUntilMs;
     for (const forgotten of request.forgottenTopicsData) {
       const topic = findTopic(context, forgotten)?.name ?? '';

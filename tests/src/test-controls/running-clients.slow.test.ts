@@ -143,7 +143,9 @@ describe('with live clients', () => {
     const killed = connect('killed');
     await heartbeat(killed, 'killed');
     await killed.close();
-    await commitOffsets(admin, 'idle', [{ topic: 'orders', partition: 0, offset: 1 }]);
+    const handled = [{ topic: 'orders', partition: 0, offset: 1 }];
+    await commitOffsets(admin, 'idle', handled);
+    await commitOffsets(app, 'live', handled, { generationId: memberEpoch, memberId: 'member' });
 
     expect(await warningsOf('reset')).toBeUndefined();
     expect(await logs()).toEqual({

@@ -189,26 +189,6 @@ test.each([true, false])(
     }),
 );
 
-test.each([
-  [2_000, 2, true],
-  [10_000, 6, true],
-  [2_000, 2, false],
-])(
-  'if the application commits after %d ms, the reset after a failure takes %d s (live clients: %s)',
-  (delayMs, seconds, isLive) =>
-    onSite(isLive, async (site) => {
-      const app = site.connect();
-      await heartbeat(app);
-      await site.controls.reset();
-      await heartbeat(isLive ? app : site.connect());
-      await site.once(produce);
-      const resetting = site.outcomeOf(site.controls.reset({ afterFailure: true }));
-      await site.pass(delayMs);
-      await site.operations.commit('g', [{ topic: 'orders', partition: 0, offset: 1 }]);
-      expect(await resetting).toEqual([seconds]);
-    }),
-);
-
 test("after a failure, a reset removes a result that follows its commit, and names the test's consumers", () =>
   onSite(true, async (site) => {
     const app = site.connect();
@@ -225,18 +205,6 @@ test("after a failure, a reset removes a result that follows its commit, and nam
     expect(site.controls.logsWithRecords('shipped')).toEqual([]);
     await heartbeat(site.connect('next'), { groupId: 'next' });
     expect(memberCount(site)).toBe(0);
-  }));
-
-test('a reset removes the prompt result of a record for which the test did not wait', () =>
-  onSite(true, async (site) => {
-    const app = site.connect();
-    await site.create('shipped');
-    await app.describe(['shipped']);
-    await heartbeat(app);
-    await site.controls.reset();
-    await site.controls.sendRecord({ topic: 'orders', value: 'a' });
-    await Promise.all([site.controls.reset(), site.pass(100).then(() => produce(app, 'shipped'))]);
-    expect(site.controls.logsWithRecords('shipped')).toEqual([]);
   }));
 
 test('an application that was starting at the reset gets the records of the test', () =>

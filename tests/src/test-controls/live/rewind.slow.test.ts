@@ -144,7 +144,7 @@ test('a share group starts at the end by default, and keeps a restored offset', 
       await site.once(produce);
       await site.controls.snapshot('saved');
       await joinShareGroup(site.connect());
-      expect(await restore(site)).toEqual([0]);
+      expect(await restore(site)).toEqual(round === 0 ? [0] : [6, expect.stringContaining('has lag 1')]);
       expect(await site.once((client) => shareOffsets(client, 'g'))).toMatchObject([{ offset: 1 }]);
     }
   }));

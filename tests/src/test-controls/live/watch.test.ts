@@ -107,7 +107,7 @@ test.each<[unknown, boolean]>([
     await send(Key.joinGroup, MEMBER);
     expect(await send(Key.offsetFetch, { groups: [MEMBER] }, response)).toStrictEqual(response);
     expect(watch.members.live()[0]!.startingClient !== null).toBe(isStarting);
-    await send(Key.listOffsets, { topics: [] });
+    await send(Key.listOffsets, { topics: [] }, { topics: [] });
     expect(watch.members.live()).toMatchObject([{ startingClient: null, startsAtEarliest: false }]);
   },
 );

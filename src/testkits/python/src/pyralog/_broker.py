@@ -213,7 +213,7 @@ class Broker(Controls):
     def reset(self, *, after_failure: bool = False) -> None:
         """Deletes all records but the seeds, removes all faults, and returns to real time.
 
-        After a failure, which pytest reports by itself, a running application first finishes its records.
+        A running application first finishes its records. pytest sets `after_failure` by itself.
         """
         after_failure, self._has_failed_test = after_failure or self._has_failed_test, False
         self.aio._beside_loop(lambda: Controls.reset(self, after_failure=after_failure))
