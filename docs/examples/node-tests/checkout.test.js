@@ -5,15 +5,14 @@ const { startCheckout } = require('./checkout');
 let broker;
 let stopCheckout;
 
-beforeAll(async () => {
-  broker = await Broker.start({ liveClients: true });
+beforeEach(async () => {
+  broker = await Broker.start({ seed: [{ topic: 'orders' }] });
   const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
   stopCheckout = await startCheckout(kafka);
+  await broker.test.waitForStableGroup('checkout');
 });
 
-Broker.isolateTests(() => broker);
-
-afterAll(async () => {
+afterEach(async () => {
   await stopCheckout();
   await broker.stop();
 });

@@ -2,6 +2,8 @@ import pytest
 
 from pyralog import Broker
 
+pytestmark = pytest.mark.pyralog
+
 
 @pytest.mark.parametrize("error", ["NOT_LEADER_OR_FOLLOWER", "NOT_ENOUGH_REPLICAS"])
 def test_an_order_is_shipped_after_an_error(pyralog_broker: Broker, error: str) -> None:
