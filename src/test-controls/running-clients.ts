@@ -2,11 +2,11 @@
 import { partitionKey, partitionName } from '../client/admin/offsets';
 import type { RequestContext } from '../handlers/common/handler';
 import type { MemberName } from '../host/host';
+import { catchUp } from './catch-up';
 import { isRunning } from './common/control-client';
 import { TestControlError } from './common/errors';
 import type { Faults } from './faults';
 import { listed, type ObservePositions, partitionsOf } from './group-progress';
-import { catchUp } from './live/catch-up';
 import { Clearing } from './live/clear';
 import type { LateStarts } from './live/late-starts';
 import { RECONNECT_MS } from './live/links';

@@ -1,7 +1,7 @@
 // A reset waits until the application has caught up.
-import { OffsetFetchRequest, OffsetFetchResponse } from '../../../../protocol';
-import { SeededRandom } from '../../../sim/random';
-import { type ControlledSite, fetchAt, heartbeat, onSite, produce } from './controlled-site';
+import { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol';
+import { SeededRandom } from '../../sim/random';
+import { type ControlledSite, fetchAt, heartbeat, onSite, produce } from './live/controlled-site';
 
 const LATE = expect.stringMatching(/^Group g \("app" .* not caught up within 6 s.*orders-0 has lag 1/);
 

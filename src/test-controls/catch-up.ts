@@ -1,13 +1,13 @@
 /** Before a reset, waits until the application has committed every record, so that none of its output comes later. */
-import { committedOffsets } from '../../client/admin/groups';
-import { offsetsByKey, partitionKey, type TopicPartition } from '../../client/admin/offsets';
-import { shareOffsets } from '../../client/admin/share-groups';
-import { controlClient, isRunning } from '../common/control-client';
-import { describeLags, listed } from '../group-progress';
-import { REQUEST_TIMEOUT_MS } from '../waits';
-import { clientsOf, type LiveGroup } from './members';
-import type { Operations } from './operations';
-import type { ClientWatch } from './watch';
+import { committedOffsets } from '../client/admin/groups';
+import { offsetsByKey, partitionKey, type TopicPartition } from '../client/admin/offsets';
+import { shareOffsets } from '../client/admin/share-groups';
+import { controlClient, isRunning } from './common/control-client';
+import { describeLags, listed } from './group-progress';
+import { clientsOf, type LiveGroup } from './live/members';
+import type { Operations } from './live/operations';
+import type { ClientWatch } from './live/watch';
+import { REQUEST_TIMEOUT_MS } from './waits';
 
 /** Most clients commit every 5 s. */
 const CATCH_UP_MS_MAX = 6_000;
