@@ -91,11 +91,8 @@ export function readFault(rule: unknown): Fault | readonly string[] {
   const wrong = (name: string, expected: string): void => {
     problems.push(`${name}: ${JSON.stringify(given[name])}: expected ${expected}`);
   };
-  for (const name of Object.keys(given)) {
-    if (names.includes(name)) continue;
-    const meant = nearest(name, names);
-    problems.push(`${name}: unknown field${meant === null ? '' : `; did you mean ${meant}?`}`);
-  }
+  for (const name of Object.keys(given))
+    if (!names.includes(name)) problems.push(`${name}: unknown field${hint(name, names)}`);
   for (const name of texts)
     if (given[name] !== undefined && typeof given[name] !== 'string') wrong(name, 'text');
   for (const name of counts) {
@@ -134,13 +131,8 @@ export function readFault(rule: unknown): Fault | readonly string[] {
   if (given.disk === 'full') problems.push(...fullDiskProblems(given));
   const error = errorCodes.find(({ name, code }) => code !== 0 && name === given.error);
   if (given.error === 'NONE') problems.push('error: NONE is not an error; leave the field out');
-  else if (given.error !== undefined && error === undefined) {
-    const meant = nearest(
-      String(given.error),
-      errorCodes.map(({ name }) => name),
-    );
-    wrong('error', `the name of a Kafka error${meant === null ? '' : `; did you mean ${meant}?`}`);
-  }
+  else if (given.error !== undefined && error === undefined)
+    wrong('error', `the name of a Kafka error${hint(given.error, errorCodes.map(nameOf))}`);
   const apiKeys = apiKeysOf(given.api, problems);
   if (problems.length > 0) return problems;
   return {
@@ -174,15 +166,14 @@ function apiKeysOf(given: unknown, problems: string[]): ReadonlySet<number> | nu
   for (const name of Array.isArray(given) ? given : [given]) {
     const api = apis.find((one) => one.name.toLowerCase() === String(name).toLowerCase());
     if (api !== undefined) keys.add(api.key);
-    else {
-      const meant = nearest(
-        String(name),
-        apis.map((one) => one.name),
-      );
-      problems.push(`api: there is no ${String(name)}${meant === null ? '' : `; did you mean ${meant}?`}`);
-    }
+    else problems.push(`api: there is no ${String(name)}${hint(name, apis.map(nameOf))}`);
   }
   return keys;
 }
 
-export { durationMs };
+const nameOf = ({ name }: { readonly name: string }): string => name;
+
+function hint(wrong: unknown, known: readonly string[]): string {
+  const meant = nearest(String(wrong), known);
+  return meant === null ? '' : `; did you mean ${meant}?`;
+}

@@ -7,9 +7,11 @@ import { withPromise } from '../handlers/common/with-promise';
 import type { MonotonicClock } from '../host/host';
 import { isControlRequest, isForwarded } from './common/control-client';
 import { infoOf, type RequestInfo } from './common/request-info';
+import { respondedBy } from './common/responses';
 import type { Fault } from './fault-rule';
 import type { Faults } from './faults';
-import { FETCH_KEY, fetchedPartitions, PRODUCE_KEY, refusePartitions } from './partition-errors';
+import { Key } from './live/api-keys';
+import { fetchedPartitions, refusePartitions } from './partition-errors';
 
 export interface FaultyOptions {
   readonly faults: Faults;
@@ -21,22 +23,19 @@ export interface FaultyOptions {
 
 type Reply = unknown;
 
-const SHARE_FETCH_KEY = 78;
-
 export function faultyHandlers(handlers: readonly Handler[], options: FaultyOptions): readonly Handler[] {
   return handlers.map((handler) => faulty(handler, options));
 }
 
 function faulty(handler: Handler, options: FaultyOptions): Handler {
   return {
-    apiKey: handler.apiKey,
+    ...handler,
     handle: (body, context) => {
       if (options.faults.isEmpty || isControlRequest(context) || isForwarded(context))
         return handler.handle(body, context);
       const fault = options.faults.ofRequest(seen(handler.apiKey, body, context));
       return fault === null ? handler.handle(body, context) : obey(fault, handler, body, context, options);
     },
-    errorResponse: (body, errorCode, context) => handler.errorResponse(body, errorCode, context),
   };
 }
 
@@ -60,8 +59,8 @@ function seen(apiKey: number, body: unknown, { broker, connection, header }: Req
 
 /** Within a session, a Fetch or ShareFetch does not name all that it reads. */
 function wholeOf(apiKey: number, body: unknown, broker: BrokerServices): unknown {
-  if (apiKey === SHARE_FETCH_KEY) return wholeShareFetch(body as ShareFetchRequest, broker);
-  if (apiKey !== FETCH_KEY) return body;
+  if (apiKey === Key.shareFetch) return wholeShareFetch(body as ShareFetchRequest, broker);
+  if (apiKey !== Key.fetch) return body;
   const read = fetchedPartitions(body as FetchRequest, broker);
   return {
     topics: read.map(({ partition, topic, topicId }) => ({ topic, topicId, partitions: [partition] })),
@@ -92,7 +91,7 @@ function obey(
   const begin = (): Handled<Reply> => {
     if (fault.action === 'close') return { response: 'close' };
     // The requests behind a silenced one still run, and the client retries them all after its timeout.
-    if (fault.action === 'silence' && handler.apiKey === PRODUCE_KEY)
+    if (fault.action === 'silence' && handler.apiKey === Key.produce)
       context.broker.rejectedBatches.rejectedAll(body as ProduceRequest, ErrorCode.REQUEST_TIMED_OUT);
     if (fault.action === 'silence') return silenced(context, options);
     if (fault.action === 'error') return refusePartitions(fault, handler, body, arrivingNow(context));
@@ -103,25 +102,18 @@ function obey(
     if (fault.throttleMs === 0 || typeof respond !== 'object' || respond === null) return respond;
     return { ...respond, throttleTimeMs: Math.ceil(fault.throttleMs) };
   };
-  if (fault.delayMs === 0) {
-    const handled = begin();
-    if (fault.action !== 'loseAnswer' && fault.throttleMs === 0) return handled;
-    const { response } = withPromise(handled);
-    return { ...handled, response: response instanceof Promise ? response.then(end) : end(response) };
-  }
-  return later(begin, end, context, fault.delayMs, options);
+  if (fault.delayMs > 0) return later(begin, end, context, fault.delayMs, options);
+  return fault.action === 'loseAnswer' || fault.throttleMs > 0 ? respondedBy(begin(), end) : begin();
 }
 
 /** Responses keep their order, so the connection is of no more use, and ending the wait closes it. */
 function silenced(context: RequestContext, { onHit, stalled }: FaultyOptions): Handled<Reply> {
-  let close = (): void => {};
-  const response = new Promise<Reply>((resolve) => {
-    close = () => {
-      stalled.delete(close);
-      onHit(context, true);
-      resolve('close');
-    };
-  });
+  const { promise: response, resolve } = Promise.withResolvers<Reply>();
+  const close = (): void => {
+    stalled.delete(close);
+    onHit(context, true);
+    resolve('close');
+  };
   stalled.add(close);
   return { response, ordered: 'now', cancelled: () => stalled.delete(close) };
 }
@@ -136,28 +128,23 @@ function later(
 ): Handled<Reply> {
   let isCancelled = false;
   let handled: Handled<Reply> | null = null;
-  let release = (): void => {};
-  const response = new Promise<Reply>((resolve, reject) => {
-    lease.retain();
-    const run = (): void => {
-      release();
-      if (isCancelled) return;
-      try {
-        handled = begin();
-        Promise.resolve(withPromise(handled).response).then((result) => resolve(end(result)), reject);
-      } catch (error) {
-        reject(error as Error);
-      }
-    };
-    const timer = clock.after(delayMs, run);
-    stalled.add(run);
-    release = () => {
-      release = () => {};
-      stalled.delete(run);
-      timer.cancel();
-      lease.release();
-    };
-  });
+  const { promise: response, reject, resolve } = Promise.withResolvers<Reply>();
+  const release = (): void => {
+    if (!stalled.delete(run)) return;
+    timer.cancel();
+    lease.release();
+  };
+  const run = (): void => {
+    release();
+    if (isCancelled) return;
+    Promise.try(() => {
+      handled = begin();
+      return withPromise(handled).response;
+    }).then((result) => resolve(end(result)), reject);
+  };
+  const timer = clock.after(delayMs, run);
+  lease.retain();
+  stalled.add(run);
   return {
     response,
     cancelled: () => {

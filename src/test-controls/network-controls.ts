@@ -8,24 +8,10 @@ import type { Fault } from './fault-rule';
 import type { Faults } from './faults';
 
 export class ControlledPorts {
-  /** The port that the system assigned, by broker and listen order. */
-  readonly #chosen = new Map<string, number>();
-  readonly #nodes = new Map<number, number>();
-
-  /** @param nth  Position of the address among those on which the broker listens. */
-  portOf(nodeId: number, nth: number, wanted: number): number {
-    return wanted === 0 ? (this.#chosen.get(`${nodeId} ${nth}`) ?? 0) : wanted;
-  }
-
-  listens(nodeId: number, nth: number, port: number): void {
-    this.#chosen.set(`${nodeId} ${nth}`, port);
-    this.#nodes.set(port, nodeId);
-  }
-
-  /** The id of the broker in this process that listens on the port, or null. */
-  nodeAt(port: number): number | null {
-    return this.#nodes.get(port) ?? null;
-  }
+  /** The port that the system assigned, by broker and position among the addresses on which it listens. */
+  readonly chosen = new Map<string, number>();
+  /** By port: the broker of this process that listens on it. */
+  readonly nodes = new Map<number, number>();
 }
 
 export interface ControlledNetworkOptions {
@@ -42,17 +28,20 @@ export function controlledNetwork(real: Network, options: ControlledNetworkOptio
     ...real,
     lookup: (name, done) => real.lookup(name, done),
     listen(at, accept, done) {
-      const nth = listenCount++;
-      const again = { ...at, port: ports.portOf(nodeId, nth, at.port) };
+      const key = `${nodeId} ${listenCount++}`;
+      const again = { ...at, port: at.port || (ports.chosen.get(key) ?? 0) };
       real.listen(again, accept, (error: Error | null, listener: Listener | null) => {
-        if (listener !== null) ports.listens(nodeId, nth, listener.port);
+        if (listener !== null) {
+          ports.chosen.set(key, listener.port);
+          ports.nodes.set(listener.port, nodeId);
+        }
         done(error, listener);
       });
     },
     connect(at, handler, done) {
-      const peer = ports.nodeAt(at.port);
+      const peer = ports.nodes.get(at.port);
       const faultNow = (): Fault | null =>
-        peer === null || faults.isEmpty ? null : faults.ofLink(nodeId, peer);
+        peer === undefined || faults.isEmpty ? null : faults.ofLink(nodeId, peer);
       if (faultNow()?.action === 'silence') {
         const error = Object.assign(new Error('the link is down because of an injected fault'), {
           code: 'ETIMEDOUT',

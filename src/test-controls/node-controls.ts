@@ -51,10 +51,7 @@ export class NodeControls {
   }
 
   #begin(index: number, nodeId: number): PendingStart {
-    let abandon: PendingStart['abandon'] = () => {};
-    const abandoned = new Promise<never>((_resolve, reject) => {
-      abandon = reject;
-    });
+    const { promise: abandoned, reject: abandon } = Promise.withResolvers<never>();
     abandoned.catch(() => {});
     const start = async (): Promise<void> => {
       // Waits for a stop in progress. One that failed, as on a failing disk, leaves data that the start recovers.

@@ -11,11 +11,9 @@ import {
   zeroUuid,
 } from '../../protocol';
 import type { BrokerServices, Handled, Handler, RequestContext } from '../handlers/common/handler';
-import { withPromise } from '../handlers/common/with-promise';
+import { respondedBy, withResponse } from './common/responses';
 import type { Fault } from './fault-rule';
-
-export const PRODUCE_KEY = 0;
-export const FETCH_KEY = 1;
+import { Key } from './live/api-keys';
 
 interface TopicOfRequest {
   readonly name?: string;
@@ -58,9 +56,9 @@ export function refusePartitions(
     const name = topic.name || topic.topic || topicsById.get(topic.topicId)?.name;
     return (rule.topic ?? name) === name && (rule.partition ?? partition) === partition;
   };
-  if (handler.apiKey === PRODUCE_KEY)
+  if (handler.apiKey === Key.produce)
     return refuseBatches(isHit, handler, body as ProduceRequest, errorCode, context);
-  if (handler.apiKey === FETCH_KEY && !ofWholeFetch.has(errorCode))
+  if (handler.apiKey === Key.fetch && !ofWholeFetch.has(errorCode))
     return refuseReads(isHit, handler, body as FetchRequest, errorCode, context);
   return { response: handler.errorResponse(body, errorCode, context) };
 }
@@ -70,6 +68,15 @@ function isSameTopic(one: TopicOfRequest, other: TopicOfRequest): boolean {
   if (one.topicId !== zeroUuid && one.topicId === other.topicId) return true;
   const name = one.name || one.topic || '';
   return name !== '' && name === (other.name || other.topic);
+}
+
+/** Joins the entries of each topic. @param field  The name of their list of partitions. */
+function merged<Field extends string>(
+  topics: readonly (TopicOfRequest & Record<Field, readonly unknown[]>)[],
+  field: Field,
+) {
+  const byFirst = Map.groupBy(topics, (topic) => topics.find((one) => isSameTopic(one, topic)) ?? topic);
+  return Array.from(byFirst, ([first, all]) => ({ ...first, [field]: all.flatMap((one) => one[field]) }));
 }
 
 type IsHit = (topic: TopicOfRequest, partition: number) => boolean;
@@ -102,16 +109,8 @@ function refuseBatches(
   // A client that expects no response has no other way to learn of an error.
   const end = (response: unknown): unknown => {
     if (request.acks === 0 || typeof response !== 'object' || response === null) return 'close';
-    const { responses } = response as ProduceResponse;
-    const own = responses.map((topic) => {
-      const same = refused.find((one) => isSameTopic(one, topic));
-      return {
-        ...topic,
-        partitionResponses: [...topic.partitionResponses, ...(same?.partitionResponses ?? [])],
-      };
-    });
-    const others = refused.filter((one) => !responses.some((topic) => isSameTopic(one, topic)));
-    return { ...response, responses: [...own, ...others] };
+    const all = [...(response as ProduceResponse).responses, ...refused];
+    return { ...response, responses: merged(all, 'partitionResponses') };
   };
   if (served.topicData.length === 0) return { response: end({ responses: [] }) as object | 'close' };
   return respondedBy(handler.handle(served, context), end);
@@ -126,46 +125,20 @@ function refuseReads(
 ): Handled<unknown> {
   const refused = fetchedPartitions(request, context.broker).filter((one) => isHit(one, one.partition));
   // Return the error at once, without waiting for records.
-  return respondedBy(handler.handle({ ...request, maxWaitMs: 0 }, context), (response) => {
-    if (typeof response !== 'object' || response === null || (response as FetchResponse).errorCode !== 0)
-      return response;
-    const served = (response as FetchResponse).responses
+  return withResponse<FetchResponse>(handler.handle({ ...request, maxWaitMs: 0 }, context), (response) => {
+    if (response.errorCode !== ErrorCode.NONE) return response;
+    const served = response.responses
       .map((topic) => ({
         ...topic,
         partitions: topic.partitions.filter(({ partitionIndex }) => !isHit(topic, partitionIndex)),
       }))
       .filter(({ partitions }) => partitions.length > 0);
-    const errorsOf = (topic: TopicOfRequest) =>
-      refused
-        .filter((one) => isSameTopic(one, topic))
-        .map(({ partition }) => ({
-          partitionIndex: partition,
-          errorCode,
-          highWatermark: -1,
-          abortedTransactions: [],
-          records: [],
-        }));
-    const others = refused.filter(
-      (one, at) =>
-        !served.some((topic) => isSameTopic(one, topic)) &&
-        refused.findIndex((first) => isSameTopic(one, first)) === at,
-    );
-    const responses = [
-      ...served.map((topic) => ({ ...topic, partitions: [...topic.partitions, ...errorsOf(topic)] })),
-      ...others.map(({ topic, topicId }) => ({
-        topic,
-        topicId,
-        partitions: errorsOf({ topic, topicId }),
-      })),
-    ];
-    return { ...response, responses };
+    const errors = refused.map(({ partition, ...topic }) => ({
+      ...topic,
+      partitions: [
+        { partitionIndex: partition, errorCode, highWatermark: -1, abortedTransactions: [], records: [] },
+      ],
+    }));
+    return { ...response, responses: merged([...served, ...errors], 'partitions') };
   });
-}
-
-function respondedBy(handled: Handled<unknown>, end: (response: unknown) => unknown): Handled<unknown> {
-  const { response } = withPromise(handled);
-  return {
-    ...handled,
-    response: response instanceof Promise ? response.then(end) : (end(response) as object),
-  };
 }

@@ -7,6 +7,7 @@ import { isRunning } from './common/control-client';
 import { TestControlError } from './common/errors';
 import type { Faults } from './faults';
 import { listed, type ObservePositions, partitionsOf } from './group-progress';
+import { Key } from './live/api-keys';
 import { Clearing } from './live/clear';
 import type { LateStarts } from './live/late-starts';
 import { RECONNECT_MS } from './live/links';
@@ -18,7 +19,6 @@ import type { TestWorld } from './storage';
 
 const OPTION = '--live-clients (liveClients in Node and Java, live_clients in Python)';
 const CLIENTS_SHOWN = 5;
-const CLASSIC_HEARTBEAT_KEY = 12;
 /** A member that seeks and then pauses never shows its position, so a wait ends with a warning after this time. */
 const POSITION_MS_MAX = 10_000;
 
@@ -74,7 +74,7 @@ export class RunningClients {
     if (this.options.isLive) return untilMs + leftMs;
     this.#evicted.add(member.link.client);
     // With the newer protocols, Kafka's errors are fatal for a member that is just fetching its offsets.
-    if (member.heartbeatKey !== CLASSIC_HEARTBEAT_KEY) member.link.connection.wasEvictedByTest = true;
+    if (member.heartbeatKey !== Key.heartbeat) member.link.connection.wasEvictedByTest = true;
     return 0;
   };
 

@@ -4,9 +4,9 @@ import type { Cluster } from '../client/cluster';
 import type { MonotonicClock } from '../host/host';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { counted } from '../text/counted';
+import { durationMs } from '../text/duration';
 import { controlClient, runningOf } from './common/control-client';
 import { TestControlError, WaitTimeoutError } from './common/errors';
-import { durationMs } from './fault-rule';
 import type { Faults } from './faults';
 import {
   noGroup,

@@ -70,7 +70,7 @@ function add(names: Set<string>, value: unknown): void {
   for (const name of Array.isArray(value) ? value : [value]) if (name !== '') names.add(String(name));
 }
 
-function partitionOf(each: unknown): number {
+export function partitionOf(each: unknown): number {
   if (typeof each === 'number') return each;
   const { index, partition, partitionIndex } = each as Fields;
   return Number(index ?? partition ?? partitionIndex);

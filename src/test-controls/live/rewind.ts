@@ -3,7 +3,13 @@
  * sent afterwards. Their topics exist again, their groups have offsets, and their old positions are rejected.
  */
 import { ErrorCode } from '../../../protocol';
-import { byTopic, type LogRange, partitionKey, partitionName } from '../../client/admin/offsets';
+import {
+  byTopic,
+  type LogRange,
+  offsetsByKey,
+  partitionKey,
+  partitionName,
+} from '../../client/admin/offsets';
 import type { TopicImage } from '../../metadata/types';
 import { clientsOf, type LiveGroup, needsTopic } from './members';
 import type { Operations } from './operations';
@@ -164,18 +170,12 @@ export class Rewind {
 
   /** Where a group has no valid offset, it gets the one that `auto.offset.reset` would choose at this moment. */
   async #commitMissing({ groupId, startsAtEarliest }: LiveGroup, logs: readonly LogRange[]): Promise<void> {
-    const known = new Map<string, number>();
+    // The response shows that the coordinator has loaded the group.
+    const request = { groupId, memberId: null, memberEpoch: -1, requireStable: false, topics: [] };
     await this.operations.onCoordinator('read the offsets of', groupId, (groups, done) =>
-      groups.fetchOffsets(
-        { groupId, memberId: null, memberEpoch: -1, requireStable: false, topics: null },
-        (response) => {
-          for (const { name, partitions } of response.topics)
-            for (const { committedOffset, partitionIndex } of partitions)
-              known.set(partitionKey({ topic: name, partition: partitionIndex }), committedOffset);
-          done([response]);
-        },
-      ),
+      groups.fetchOffsets(request, (response) => done([response])),
     );
+    const known = offsetsByKey(this.operations.committedOffsets(groupId));
     const offsets = logs
       .filter((log) => {
         const offset = known.get(partitionKey(log)) ?? -1;

@@ -29,6 +29,7 @@ import { arrivingNow, findTopic } from '../../handlers/common/topics';
 import { handledLater, withPromise } from '../../handlers/common/with-promise';
 import type { TopicImage } from '../../metadata/types';
 import { isControlRequest, SEED_CLIENT_ID } from '../common/control-client';
+import { withResponse } from '../common/responses';
 import { Key } from './api-keys';
 import { withoutCachedEpochs } from './cached-epochs';
 import { Consumers, type MemberRequest } from './consumers';
@@ -68,8 +69,7 @@ export class ClientWatch {
   readonly topicIds = new TopicIds();
   /** By id: topics as they were before the first request that could alter them. */
   originals: ReadonlyMap<string, TopicImage> = new Map();
-  #gate: Promise<unknown> | null = null;
-  #openGate = (): void => {};
+  #gate: PromiseWithResolvers<void> | null = null;
 
   /** @param clears  Also watch what only a clear needs. */
   constructor(
@@ -89,14 +89,12 @@ export class ClientWatch {
 
   /** Clients' requests wait until `releaseRequests`. */
   holdRequests(): void {
-    this.#gate = new Promise<void>((resolve) => {
-      this.#openGate = resolve;
-    });
+    this.#gate = Promise.withResolvers();
   }
 
   releaseRequests(): void {
+    this.#gate?.resolve();
     this.#gate = null;
-    this.#openGate();
   }
 
   /** Like `Setup.settingsOf`, but a topic in use loses its settings only if it is known to be a leak. */
@@ -109,7 +107,7 @@ export class ClientWatch {
   handler(inner: Handler): Handler {
     if (!WATCHED_KEYS.has(inner.apiKey)) return inner;
     return {
-      apiKey: inner.apiKey,
+      ...inner,
       handle: (body, context) => {
         const { connection, header, lease } = context;
         if (header.clientId === SEED_CLIENT_ID || isControlRequest(context))
@@ -118,12 +116,11 @@ export class ClientWatch {
           return this.#handle(inner, body, context);
         lease.retain();
         return handledLater(
-          this.#gate
+          this.#gate.promise
             .then(() => this.#handle(inner, body, arrivingNow(context)))
             .finally(() => lease.release()),
         );
       },
-      errorResponse: (body, errorCode, context) => inner.errorResponse(body, errorCode, context),
     };
   }
 
@@ -364,14 +361,4 @@ export class ClientWatch {
       })),
     }));
   }
-}
-
-function withResponse<Response>(
-  handled: Handled<unknown>,
-  change: (response: Response) => unknown,
-): Handled<unknown> {
-  const response = Promise.resolve(withPromise(handled).response).then((result) =>
-    result === null || result === 'close' ? result : change(result as Response),
-  );
-  return { ...handled, response };
 }

@@ -100,7 +100,7 @@ class Replay {
     const { brokers, clock } = options;
     this.#options = options;
     this.#startMs = clock.nowMs();
-    this.#router = brokers.length > 1 ? new Router(brokers, clock) : null;
+    this.#router = brokers.length > 1 ? new Router(brokers) : null;
     this.#recorded = new Map(lines.filter((line) => 'answer' in line).map((line) => [line.answer, line]));
   }
 

@@ -4,11 +4,11 @@
  */
 import { coordinatorPartition } from '../../../protocol';
 import type { RunningBroker } from '../../broker/broker';
-import type { MonotonicClock } from '../../host/host';
 import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
 import type { TopicImage } from '../../metadata/types';
-import { isRunning, runningOf } from '../common/control-client';
-import { infoOf } from '../common/request-info';
+import { runningOf } from '../common/control-client';
+import { infoOf, partitionOf } from '../common/request-info';
+import { Operations } from '../live/operations';
 import type { RequestLine } from './lines';
 
 export type Body = Readonly<Record<string, unknown>>;
@@ -33,19 +33,16 @@ const shareApis: readonly string[] = ['ShareFetch', 'ShareAcknowledge'];
 
 /** Bounds the wait for metadata to spread and for an election. */
 const SETTLE_MS_MAX = 5_000;
-const POLL_MS = 5;
 
 export class Router {
-  readonly #brokers: readonly RunningBroker[];
-  readonly #clock: MonotonicClock;
+  readonly #operations: Operations;
   /** The current node of each share session, by recorded node, group and member. */
   readonly #shareSessions = new Map<string, number>();
   /** After one wait in vain, the cluster is taken as it is. */
   #isUnsettled = false;
 
-  constructor(brokers: readonly RunningBroker[], clock: MonotonicClock) {
-    this.#brokers = brokers;
-    this.#clock = clock;
+  constructor(brokers: readonly RunningBroker[]) {
+    this.#operations = new Operations(() => brokers);
   }
 
   /** @param misrouted  Partitions to leave out, as `TOPIC INDEX` with the name or id that the recording has. */
@@ -55,7 +52,7 @@ export class Router {
     body: Body,
     misrouted: readonly string[],
   ): Promise<Routed[]> {
-    const running = runningOf(this.#brokers);
+    const running = runningOf(this.#operations.brokers());
     const recorded = (running.find(({ nodeId }) => nodeId === line.node) ?? running[0]!).nodeId;
     // Without this, a leader may not know a topic that the previous request created.
     await this.#settle(
@@ -91,17 +88,16 @@ export class Router {
     for (const [at, topic] of (body[topicsField] as readonly Body[]).entries()) {
       const byNode = new Map<number, unknown[]>();
       for (const entry of topic[partitionsField] as readonly (Body | number)[]) {
-        const index =
-          typeof entry === 'number' ? entry : Number(entry.index ?? entry.partition ?? entry.partitionIndex);
+        const index = partitionOf(entry);
         if (misrouted.includes(`${topicKey(recordedTopics[at]!)} ${index}`)) continue;
         const node = (await this.#leader(topicKey(topic), index)) ?? recorded;
         // Leader epochs differ from run to run too.
         const own =
           typeof entry === 'number' ? entry : { ...entry, currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
-        byNode.set(node, [...(byNode.get(node) ?? []), own]);
+        byNode.getOrInsert(node, []).push(own);
       }
       for (const [node, entries] of byNode)
-        parts.set(node, [...(parts.get(node) ?? []), { ...topic, [partitionsField]: entries }]);
+        parts.getOrInsert(node, []).push({ ...topic, [partitionsField]: entries });
     }
     // A fetch session belongs to one node and its partitions, so each Fetch is sent without one.
     const whole =
@@ -110,7 +106,7 @@ export class Router {
   }
 
   #topic(nameOrId: string): TopicImage | undefined {
-    const { topicsById, topicsByName } = runningOf(this.#brokers)[0]!.services.metadata.image;
+    const { topicsById, topicsByName } = this.#operations.metadata.image;
     return topicsByName.get(nameOrId) ?? topicsById.get(nameOrId);
   }
 
@@ -118,21 +114,13 @@ export class Router {
   async #leader(nameOrId: string, index: number): Promise<number | null> {
     const topic = this.#topic(nameOrId);
     if (topic?.partitions[index] === undefined) return null;
-    const leads = ({ upkeep }: RunningBroker): boolean =>
-      upkeep
-        .replicas()
-        .some((one) => one.topicName === topic.name && one.index === index && one.isLeader && one.isReady);
-    const find = (): number | null => this.#brokers.filter(isRunning).find(leads)?.nodeId ?? null;
+    const find = (): number | null => this.#operations.leaderOf(topic.id, index)?.broker.nodeId ?? null;
     await this.#settle(() => find() !== null);
     return find();
   }
 
   async #settle(isSettled: () => boolean): Promise<void> {
-    const deadlineMs = this.#clock.nowMs() + SETTLE_MS_MAX;
-    while (!this.#isUnsettled && !isSettled()) {
-      this.#isUnsettled = this.#clock.nowMs() > deadlineMs;
-      await new Promise<void>((resume) => void this.#clock.after(POLL_MS, resume));
-    }
+    this.#isUnsettled ||= !(await this.#operations.until(isSettled, SETTLE_MS_MAX));
   }
 }
 
