@@ -14,3 +14,13 @@ export const splitsBatches = (softwareName = ''): boolean =>
  */
 export const enforcesPollInterval = (softwareName = ''): boolean =>
   softwareName === 'apache-kafka-java' || softwareName === 'kafka-python' || isLibrdkafka(softwareName);
+
+/** By default, each producer and consumer has a client id of its own. */
+export const hasUniqueClientIds = (softwareName = ''): boolean => softwareName === 'apache-kafka-java';
+
+/** The library is known to send all requests of a group member on one connection. */
+export const hasOneGroupConnection = (softwareName = ''): boolean =>
+  softwareName === 'apache-kafka-java' || softwareName === 'kafka-python' || isLibrdkafka(softwareName);
+
+/** The library connects and looks for its group on threads of its own, when the application's start has already returned. */
+export const connectsInBackground = isLibrdkafka;

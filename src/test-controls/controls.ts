@@ -10,6 +10,7 @@ import type { Handler } from '../handlers/common/handler';
 import type { Host } from '../host/host';
 import type { IdFloors } from '../host/id-floors';
 import { durationMs } from '../text/duration';
+import { catchUp } from './catch-up';
 import { checkNotHeldBack, isRunning, runningOf } from './common/control-client';
 import { TestControlError } from './common/errors';
 import { ControlledDisk, isInjected } from './disk-controls';
@@ -573,7 +574,8 @@ export class TestControls implements Controlled {
   async #finishWork(hasFailed: boolean): Promise<void> {
     const groups = this.#clients.beforeReset(hasFailed);
     if (groups.length > 0) for (const end of [...this.#stalled]) end();
-    await this.#clients.catchUp(groups, hasFailed);
+    const late = await catchUp(groups, hasFailed, this.#clients.watch, this.#operations);
+    this.#testWarnings.push(...(this.#report(late)?.warnings ?? []));
   }
 
   async #startOver(replaceData: () => Promise<readonly string[]>): Promise<Warned> {

@@ -2,7 +2,7 @@
 import type { RunningBroker } from '../broker/broker';
 import type { Cluster } from '../client/cluster';
 import { type ExplainSubject, explain, explainWithProblems } from '../client/status/explain';
-import { controlClient, runningOf } from './common/control-client';
+import { withControlClient } from './common/control-client';
 import { WaitTimeoutError } from './common/errors';
 import type { Faults } from './faults';
 import { overview, problemSection } from './overview';
@@ -30,7 +30,7 @@ export class Explanations {
 
   of(subject: Subject): Promise<readonly string[]> {
     const name = (['group', 'topic', 'transaction'] as const).find((one) => subject[one] !== undefined);
-    return this.#withClient(TIMEOUT_MS, async (cluster) => {
+    return withControlClient(this.brokers(), TIMEOUT_MS, async (cluster) => {
       if (name === undefined && subject.disk !== true) return this.#overview(cluster);
       const named = name === undefined ? {} : { [name]: String(subject[name]) };
       const about = (name === undefined ? { disk: true } : named) as ExplainSubject;
@@ -67,16 +67,7 @@ export class Explanations {
 
   /** A failure to explain must not hide the timeout. */
   #afterWait(linesOf: LinesOf): Promise<readonly string[]> {
-    return this.#withClient(AFTER_WAIT_TIMEOUT_MS, linesOf).catch(() => []);
-  }
-
-  async #withClient(timeoutMs: number, linesOf: LinesOf): Promise<readonly string[]> {
-    const cluster = controlClient(runningOf(this.brokers()), timeoutMs);
-    try {
-      return await linesOf(cluster);
-    } finally {
-      await cluster.close();
-    }
+    return withControlClient(this.brokers(), AFTER_WAIT_TIMEOUT_MS, linesOf).catch(() => []);
   }
 }
 

@@ -2,7 +2,6 @@
 import { partitionKey, partitionName } from '../client/admin/offsets';
 import type { RequestContext } from '../handlers/common/handler';
 import type { MemberName } from '../host/host';
-import { catchUp } from './catch-up';
 import { isRunning } from './common/control-client';
 import { TestControlError } from './common/errors';
 import type { Faults } from './faults';
@@ -91,18 +90,12 @@ export class RunningClients {
 
   faultHit(context: RequestContext, closesConnection: boolean): void {
     this.watch.members.disturbed();
-    if (!closesConnection) return;
-    this.watch.setup.clients.interrupt((activity) => activity === context.connection.activity);
-    this.watch.links.of(context).interrupt(this.options.nowMs() + RECONNECT_MS);
+    if (closesConnection) this.watch.links.of(context).interrupt(this.options.nowMs() + RECONNECT_MS);
   }
 
   nodeStops(nodeId: number): void {
     this.watch.members.survey(this.#operations.brokers());
     this.watch.members.disturbed();
-    const node = this.#operations.brokers().find((broker) => broker.nodeId === nodeId);
-    this.watch.setup.clients.interrupt(
-      (activity) => node?.services.counters.clients.open.has(activity) === true,
-    );
     this.watch.links.nodeStops(nodeId);
   }
 
@@ -163,12 +156,6 @@ export class RunningClients {
     return ofApplication.length === 0 && isLive && hasFailed ? all : ofApplication;
   }
 
-  async catchUp(groups: readonly LiveGroup[], hasFailed: boolean): Promise<void> {
-    for (const warning of await catchUp(groups, hasFailed, this.watch, this.#operations))
-      this.options.warn(warning);
-    this.watch.lateStarts.clear();
-  }
-
   afterReset(): void {
     const { watch } = this;
     watch.setup.afterReset();
@@ -220,7 +207,6 @@ export class RunningClients {
     const risks = this.#producerRisks();
     this.#jump = null;
     this.#clearing?.forget();
-    watch.setup.clients.interrupt(() => true);
     watch.links.nodeStops();
     try {
       await restart(() => {

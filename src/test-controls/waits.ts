@@ -5,7 +5,7 @@ import type { MonotonicClock } from '../host/host';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { counted } from '../text/counted';
 import { durationMs } from '../text/duration';
-import { controlClient, runningOf } from './common/control-client';
+import { runningOf, withControlClient } from './common/control-client';
 import { TestControlError, WaitTimeoutError } from './common/errors';
 import type { Faults } from './faults';
 import {
@@ -93,23 +93,13 @@ export class Waits {
   ): Promise<Observation> {
     if (typeof group !== 'string' || group === '')
       throw new TestControlError(`group: ${JSON.stringify(group)}: expected a group id`);
-    let cluster: Cluster | null = null;
-    try {
-      const brokers = runningOf(this.#context.brokers());
-      // Looking for a coordinator would create this topic.
-      if (
-        !brokers.some(({ services }) => services.metadata.image.topicsByName.has(CONSUMER_OFFSETS_TOPIC_NAME))
-      )
-        return { ...noGroup(group), holds: holdsIfMissing };
-      cluster = controlClient(brokers, REQUEST_TIMEOUT_MS);
-      return await observe(cluster);
-    } catch (error) {
-      // A failover, a reset or a stopped node may end before the timeout. An error without a code is a bug.
-      if ((error as { code?: unknown }).code === undefined) throw error;
-      return { holds: false, state: (error as Error).message };
-    } finally {
-      await cluster?.close();
-    }
+    const brokers = this.#context.brokers();
+    // Looking for a coordinator would create this topic.
+    const hasGroups = ({ services }: RunningBroker) =>
+      services.metadata.image.topicsByName.has(CONSUMER_OFFSETS_TOPIC_NAME);
+    return observeWith(brokers, async (cluster) =>
+      runningOf(brokers).some(hasGroups) ? observe(cluster) : { ...noGroup(group), holds: holdsIfMissing },
+    );
   }
 
   /** @param ownOptions  The names of the options besides `timeout`. @throws WaitTimeoutError */
@@ -135,6 +125,16 @@ export class Waits {
     }
   }
 }
+
+/** A failover, a reset or a stopped node may end before the timeout, so an error is a state. One without a code is a bug. */
+export const observeWith = (
+  brokers: readonly RunningBroker[],
+  observe: (cluster: Cluster) => Promise<Observation>,
+) =>
+  withControlClient(brokers, REQUEST_TIMEOUT_MS, observe).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === undefined) throw error;
+    return { holds: false, state: error.message };
+  });
 
 export function timeoutOf(options: WaitOptions, ownOptions: readonly string[]): number {
   const known = [...ownOptions, 'timeout'];

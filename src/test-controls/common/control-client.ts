@@ -75,3 +75,12 @@ export function controlClient(brokers: readonly RunningBroker[], timeoutMs: numb
   const bootstrap = brokers.map(({ nodeId }) => inProcessEndpoint(nodeId));
   return new Cluster({ bootstrap, clientId: CLIENT_ID, dial, timeoutMs });
 }
+
+export async function withControlClient<T>(
+  brokers: readonly RunningBroker[],
+  timeoutMs: number,
+  use: (cluster: Cluster) => Promise<T>,
+): Promise<T> {
+  const cluster = controlClient(runningOf(brokers), timeoutMs);
+  return use(cluster).finally(() => cluster.close());
+}

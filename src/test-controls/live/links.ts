@@ -2,7 +2,7 @@
 import { IN_PROCESS_LISTENER } from '../../config/in-process-listener';
 import type { ConnectionInfo, RequestContext } from '../../handlers/common/handler';
 import type { ClientActivities } from '../../telemetry/client-activity';
-import { isLibrdkafka } from '../../telemetry/client-software';
+import { hasOneGroupConnection, hasUniqueClientIds } from '../../telemetry/client-software';
 
 /** How long a client has to return after a control has cut it off. Clients back off for up to 10 s. */
 export const RECONNECT_MS = 15_000;
@@ -28,9 +28,7 @@ export interface Reading {
 export class Link {
   /** Names the client in messages, and identifies it on its next connection. Several clients may share it. */
   readonly client: string;
-  /** The Java client gives each consumer its own id. */
   readonly isClientUnique: boolean;
-  /** The client is known to send all requests of a group member on one connection. */
   readonly hasOneGroupConnection: boolean;
   readonly nodeId: number;
   readonly connection: ConnectionInfo;
@@ -58,9 +56,8 @@ export class Link {
     this.connection = connection;
     this.#activities = broker.counters.clients;
     const software = connection.activity && this.#activities.open.get(connection.activity)?.software;
-    this.isClientUnique = software?.name === 'apache-kafka-java';
-    this.hasOneGroupConnection =
-      this.isClientUnique || isLibrdkafka(software?.name) || software?.name === 'kafka-python';
+    this.isClientUnique = hasUniqueClientIds(software?.name);
+    this.hasOneGroupConnection = hasOneGroupConnection(software?.name);
   }
 
   get isOpen(): boolean {

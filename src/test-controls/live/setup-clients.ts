@@ -1,26 +1,14 @@
 /** The connections that each setup has opened. While one is open, the application of that setup is still running. */
-import { IN_PROCESS_LISTENER } from '../../config/in-process-listener';
-import type { ClientActivity } from '../../telemetry/client-activity';
 import { Key } from './api-keys';
-import type { Operations } from './operations';
-
-interface Connection {
-  readonly activity: ClientActivity;
-  /** The client id and the address, which several clients may share. */
-  readonly client: string;
-  /** The Java client gives each producer and consumer its own id. */
-  readonly isClientUnique: boolean;
-}
+import type { Link, Links } from './links';
 
 export class SetupClients {
   /** By the name of the setup. */
-  readonly #ofSetups = new Map<string, readonly Connection[]>();
-  /** These were closed by a control, so that their clients return on other connections. */
-  readonly #interrupted = new WeakSet<ClientActivity>();
+  readonly #ofSetups = new Map<string, readonly Link[]>();
   readonly #released = new Set<string>();
-  #atBeginning: readonly Connection[] = [];
+  #atBeginning: readonly Link[] = [];
 
-  constructor(private readonly operations: Operations) {}
+  constructor(private readonly links: Links) {}
 
   begin(): void {
     // A later client with the same id must not revive a setup that has ended.
@@ -32,12 +20,12 @@ export class SetupClients {
   }
 
   end(name: string): void {
-    const earlier = new Set(this.#atBeginning.map(({ activity }) => activity));
+    const earlier = new Set(this.#atBeginning);
     const clients = new Set(this.#atBeginning.map(({ client }) => client));
     // A client that outlives many setups may open another connection in one of them, typically to create its topics.
-    const isOfEarlierClient = ({ activity, client, isClientUnique }: Connection): boolean =>
-      clients.has(client) && (isClientUnique || activity.requests[Key.createTopics]! > 0);
-    const opened = this.#open().filter((one) => !earlier.has(one.activity) && !isOfEarlierClient(one));
+    const isOfEarlierClient = ({ client, connection, isClientUnique }: Link): boolean =>
+      clients.has(client) && (isClientUnique || connection.activity!.requests[Key.createTopics]! > 0);
+    const opened = this.#open().filter((one) => !earlier.has(one) && !isOfEarlierClient(one));
     const all = [...(this.#ofSetups.get(name) ?? []), ...opened];
     if (name !== '' && all.length > 0) this.#ofSetups.set(name, all);
     this.#atBeginning = [];
@@ -47,34 +35,15 @@ export class SetupClients {
     this.#released.add(name);
   }
 
-  /** Call before a control closes the connections that match. */
-  interrupt(matches: (activity: ClientActivity) => boolean): void {
-    const current = this.#open().filter(({ activity }) => matches(activity));
-    for (const { activity } of current) this.#interrupted.add(activity);
-  }
-
+  /** If a control has closed a connection, its client returns on another. */
   hasAnyOf(name: string): boolean {
-    const own = this.#ofSetups.get(name) ?? [];
-    const open = own.length === 0 ? [] : this.#open();
-    return own.some(({ activity, client }) =>
-      open.some(
-        (one) => one.activity === activity || (this.#interrupted.has(activity) && one.client === client),
-      ),
+    return (this.#ofSetups.get(name) ?? []).some(
+      (own) =>
+        own.isOpen || (own.expectedUntilMs > 0 && this.#open().some(({ client }) => client === own.client)),
     );
   }
 
-  #open(): Connection[] {
-    return this.operations
-      .brokers()
-      .flatMap(({ services }) => [...services.counters.clients.open])
-      .filter(
-        ([{ clientId, endedMs }, { info }]) =>
-          clientId !== null && endedMs === null && info.listenerName !== IN_PROCESS_LISTENER,
-      )
-      .map(([activity, { info, software }]) => ({
-        activity,
-        client: `${activity.shortClientId} ${info.remoteAddress}`,
-        isClientUnique: software?.name === 'apache-kafka-java',
-      }));
+  #open(): readonly Link[] {
+    return this.links.live().filter(({ isInProcess, isOpen }) => isOpen && !isInProcess);
   }
 }

@@ -7,13 +7,14 @@
  */
 import type { MetadataImage, TopicImage } from '../../metadata/types';
 import type { ClientActivity } from '../../telemetry/client-activity';
-import { isLibrdkafka } from '../../telemetry/client-software';
+import { connectsInBackground } from '../../telemetry/client-software';
 import { areEqual } from './clear-settings';
+import type { Links } from './links';
 import { isStreamsTopic, type LiveGroup } from './members';
 import type { Operations } from './operations';
 import { SetupClients } from './setup-clients';
 
-/** librdkafka connects and looks for its group on threads of its own, when the application's start has already returned. */
+/** How long a client that connects in the background may take to look for its group. */
 const CONNECTING_MS = 500;
 
 const isSame = (one: TopicImage, other: TopicImage | undefined): boolean =>
@@ -48,9 +49,10 @@ export class Setup {
   /** @param hasConsumers  Whether a consumer that a setup of this name has started is still running. */
   constructor(
     private readonly operations: Operations,
+    links: Links,
     private readonly hasConsumers: (name: string) => boolean,
   ) {
-    this.clients = new SetupClients(operations);
+    this.clients = new SetupClients(links);
   }
 
   /** That of the open setup, or else of the last one. */
@@ -153,7 +155,7 @@ export class Setup {
     this.#connectingAtBeginning = [];
   }
 
-  /** librdkafka closes its first connection before it opens the next one. */
+  /** Such a client closes its first connection before it opens the next one. */
   #connecting(): ClientActivity[] {
     return this.operations
       .brokers()
@@ -161,7 +163,7 @@ export class Setup {
         [...counters.clients.open, ...counters.clients.closed]
           .filter(
             ([{ openedMs }, { software }]) =>
-              isLibrdkafka(software?.name) && host.monotonic.nowMs() < openedMs + CONNECTING_MS,
+              connectsInBackground(software?.name) && host.monotonic.nowMs() < openedMs + CONNECTING_MS,
           )
           .map(([activity]) => activity),
       );

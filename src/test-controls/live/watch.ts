@@ -82,7 +82,7 @@ export class ClientWatch {
     this.members = new Members(this.links);
     this.positions = new Positions(this.links, this.members, operations);
     this.keptTopics = new KeptTopics(operations, this.topicIds);
-    this.setup = new Setup(operations, (name) => this.consumers.hasAnyOf(name));
+    this.setup = new Setup(operations, this.links, (name) => this.consumers.hasAnyOf(name));
     this.consumers = new Consumers(this.setup, this.links, operations, clears, warn);
     this.lateStarts = new LateStarts(operations);
   }
@@ -288,39 +288,29 @@ export class ClientWatch {
   ): Handled<unknown> {
     const link = this.links.of(context);
     const id = groups[0]?.groupId ?? groupId;
-    return withResponse<Partial<OffsetFetchResponse>>(handled, (stored) => {
-      const response = this.consumers.isMember(id, link)
-        ? this.#withFirstOffsets(stored, id, context)
-        : stored;
-      const topics = response.groups?.[0]?.topics ?? response.topics ?? [];
+    const fill = <Topic extends OffsetFetchResponse['topics'][number]>(topic: Topic): Topic => ({
+      ...topic,
+      partitions: topic.partitions.map((one) => {
+        if (one.committedOffset >= 0 || one.errorCode !== ErrorCode.NONE) return one;
+        const { name, topicId = '' }: { name: string; topicId?: string } = topic;
+        const known = name || context.broker.metadata.image.topicsById.get(topicId)?.name;
+        const partition = { topic: known ?? '', partition: one.partitionIndex };
+        return { ...one, committedOffset: this.#firstOffset(id, link, partition) };
+      }),
+    });
+    return withResponse<Partial<OffsetFetchResponse>>(handled, (response) => {
+      const [first, ...others] = response.groups ?? [];
+      const stored = first?.topics ?? response.topics ?? [];
+      const topics = this.consumers.isMember(id, link) ? stored.map(fill) : stored;
       const hasFoundAll =
         topics.length > 0 &&
         topics.every(({ partitions }) => partitions.every((one) => one.committedOffset >= 0));
       this.members.fetchedOffsets(id, link, hasFoundAll);
-      return response;
+      if (topics.length === 0) return response;
+      return first === undefined
+        ? { ...response, topics }
+        : { ...response, groups: [{ ...first, topics }, ...others] };
     });
-  }
-
-  #withFirstOffsets(
-    response: Partial<OffsetFetchResponse>,
-    groupId: string,
-    context: RequestContext,
-  ): Partial<OffsetFetchResponse> {
-    const fill = <Topic extends OffsetFetchResponse['topics'][number] & { readonly topicId?: string }>(
-      topic: Topic,
-    ): Topic => ({
-      ...topic,
-      partitions: topic.partitions.map((one) => {
-        if (one.committedOffset >= 0 || one.errorCode !== ErrorCode.NONE) return one;
-        const name = topic.name || context.broker.metadata.image.topicsById.get(topic.topicId ?? '')?.name;
-        const partition = { topic: name ?? '', partition: one.partitionIndex };
-        return { ...one, committedOffset: this.#firstOffset(groupId, this.links.of(context), partition) };
-      }),
-    });
-    const [first, ...others] = response.groups ?? [];
-    if (first !== undefined)
-      return { ...response, groups: [{ ...first, topics: first.topics.map(fill) }, ...others] };
-    return response.topics === undefined ? response : { ...response, topics: response.topics.map(fill) };
   }
 
   /** An application that was still starting at the reset gets the offset that the reset would have committed for it. */
