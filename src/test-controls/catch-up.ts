@@ -1,6 +1,6 @@
 /** Before a reset, waits until the application has committed every record, so that none of its output comes later. */
 import { committedOffsets } from '../client/admin/groups';
-import { offsetsByKey, partitionKey, type TopicPartition } from '../client/admin/offsets';
+import type { TopicPartition } from '../client/admin/offsets';
 import { shareOffsets } from '../client/admin/share-groups';
 import { isRunning } from './common/control-client';
 import { describeLags, listed, type Observation } from './group-progress';
@@ -35,12 +35,7 @@ export async function catchUp(
     observeWith(operations.brokers(), async (cluster) => {
       const partitions = operations.partitionsOf(group.topics);
       const stored = await (group.isShare ? shareOffsets : committedOffsets)(cluster, group.groupId);
-      const known = offsetsByKey(stored);
-      const skipped = partitions.flatMap((one) => {
-        const offset = firstOffsetOf(group, one);
-        return offset === undefined || known.has(partitionKey(one)) ? [] : { ...one, offset };
-      });
-      const lags = await describeLags(cluster, partitions, [...stored, ...skipped]);
+      const lags = await describeLags(cluster, partitions, stored, (one) => firstOffsetOf(group, one));
       return { holds: lags.length === 0, state: listed(lags, '; ') };
     });
 

@@ -58,12 +58,8 @@ const stateName = /^[A-Za-z0-9][\w. -]{0,99}$/;
 export class TestControls implements Controlled {
   readonly #faults = new Faults();
   readonly #recorder = new Recorder(() => this.#host.monotonic.nowMs());
-  readonly #waits = new Waits({
-    faults: this.#faults,
-    positions: () => this.#clients.positionsObserver(),
-    clock: () => this.#host.monotonic,
-    brokers: () => this.#brokers.brokers,
-  });
+  readonly #operations = new Operations(() => this.#brokers.brokers);
+  readonly #waits = new Waits(this.#faults, this.#operations, () => this.#clients.positionsObserver());
   readonly #nodes = new NodeControls(
     () => this.#brokers,
     (broker) => this.#releaseFailed(broker),
@@ -75,7 +71,6 @@ export class TestControls implements Controlled {
     host: () => this.#host,
     brokers: () => this.#brokers.brokers,
   });
-  readonly #operations = new Operations(() => this.#brokers.brokers);
   readonly #clients: RunningClients;
   readonly #records: RecordControls;
   readonly #explanations: Explanations;
@@ -116,9 +111,8 @@ export class TestControls implements Controlled {
     });
     // A node takes clients before the start is complete, and watching them needs all brokers.
     this.#clients.watch.holdRequests();
-    const brokers = () => this.#brokers.brokers;
     this.#records = new RecordControls(this.#operations, this.#waits, loadSchemas);
-    this.#explanations = new Explanations(brokers, this.#faults, this.#clients);
+    this.#explanations = new Explanations(this.#operations.brokers, this.#faults, this.#clients);
   }
 
   /** See `Controlled`. */
@@ -300,16 +294,17 @@ export class TestControls implements Controlled {
     return this.#next(async () => {
       // A client that the last setup has just closed must not count as running.
       if (this.liveClients && this.#clients.watch.setup.hasReleased) await this.#settling.still();
-      await this.#clients.beginSetup(name ?? '', afterFailure === true, (step) => this.#withoutFaults(step));
+      const repaired = (step: () => Promise<void>) =>
+        this.#withoutFaults(() => this.#repairNodes().then(step));
+      await this.#clients.beginSetup(name ?? '', afterFailure === true, repaired);
     });
   }
 
   /** The rules stay, and apply again afterwards. */
-  async #withoutFaults(step: () => Promise<void>): Promise<void> {
+  async #withoutFaults<T>(step: () => Promise<T>): Promise<T> {
     this.#faults.isSuspended = true;
     try {
-      await this.#repairNodes();
-      await step();
+      return await step();
     } finally {
       this.#faults.isSuspended = false;
       this.#fillDisks(this.#faults.list());
@@ -607,9 +602,8 @@ export class TestControls implements Controlled {
 
   async #rewind(name: string | null, hasFailed: boolean): Promise<readonly string[]> {
     await this.#nodes.abandonStarts();
-    this.#faults.isSuspended = true;
     this.#ignoresDiskFailure = true;
-    try {
+    return this.#withoutFaults(async () => {
       for (const disk of this.#disks.values()) disk.hurry();
       // A client that has just closed its connections must not count as running.
       await this.#settling.still();
@@ -619,11 +613,9 @@ export class TestControls implements Controlled {
         for (const disk of this.#disks.values()) disk.sharesFiles = name !== null;
       });
       return [...warnings, ...(await this.#operations.awaitCommits())];
-    } finally {
-      this.#faults.isSuspended = false;
+    }).finally(() => {
       this.#ignoresDiskFailure = false;
-      this.#fillDisks(this.#faults.list());
-    }
+    });
   }
 
   /** The brokers have stopped. */

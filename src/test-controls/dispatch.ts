@@ -159,11 +159,7 @@ function changesBetween(before: Logs, after: Logs): readonly Result[] {
   const empty = { startOffset: 0, endOffset: 0, sizeBytes: 0 };
   return [...byKey([...before, ...after])].flatMap(([key, { partition, topic }]) => {
     const [from, to] = [earlier.get(key) ?? empty, later.get(key) ?? empty];
-    if (
-      from.startOffset === to.startOffset &&
-      from.endOffset === to.endOffset &&
-      from.sizeBytes === to.sizeBytes
-    )
+    if ((['startOffset', 'endOffset', 'sizeBytes'] as const).every((name) => from[name] === to[name]))
       return [];
     return {
       topic,

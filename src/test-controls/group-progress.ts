@@ -1,7 +1,7 @@
 /** Checks whether a group of any type is stable, and whether it has consumed everything. */
 import { ErrorCode } from '../../protocol';
 import { findGroup, type GroupDescription } from '../client/admin/group-descriptions';
-import { groupOffsets } from '../client/admin/lag';
+import { type GroupOffset, groupOffsets } from '../client/admin/lag';
 import {
   logRanges,
   offsetsByKey,
@@ -12,7 +12,6 @@ import {
 import type { Cluster } from '../client/cluster';
 import { firstRecordFinder, measureLags } from '../client/status/unread';
 import { counted } from '../text/counted';
-import type { PartitionOffset } from './live/operations';
 
 /** `state` describes what was seen, whether or not the condition holds. */
 export interface Observation {
@@ -115,16 +114,17 @@ export function listed(texts: readonly string[], separator: string): string {
   return [...texts.slice(0, PARTITIONS_SHOWN), ...more].join(separator);
 }
 
-/** One text for each partition that has records left, or an offset beyond its end. */
+/** One text for each partition that has records left, or an offset beyond its end. Without an offset, it counts from `firstOffsetOf`. */
 export async function describeLags(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
-  offsets: readonly PartitionOffset[],
+  offsets: readonly GroupOffset[],
+  firstOffsetOf: (partition: TopicPartition) => number | undefined = () => 0,
 ): Promise<readonly string[]> {
   const stored = offsetsByKey(offsets);
   const unset = partitions
     .filter((one) => !stored.has(partitionKey(one)))
-    .map((one) => ({ ...one, offset: 0 }));
+    .map((one) => ({ ...one, offset: firstOffsetOf(one) ?? 0 }));
   const logs = await logRanges(cluster, partitions);
   const lags = await measureLags(logs, [...offsets, ...unset], firstRecordFinder(cluster));
   return [...lags].flatMap(([key, unread]) => {

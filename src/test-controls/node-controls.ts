@@ -10,22 +10,20 @@ interface PendingStart {
 }
 
 export class NodeControls {
-  readonly #world: () => TestWorld;
-  readonly #releaseFailed: (broker: RunningBroker) => Promise<void>;
   /** By node id. A node finishes starting only when a majority of the voters is up. */
   readonly #starts = new Map<number, PendingStart>();
   #isClosed = false;
 
   /** @param releaseFailed  Frees the storage of a broker whose stop has failed. */
-  constructor(world: () => TestWorld, releaseFailed: (broker: RunningBroker) => Promise<void>) {
-    this.#world = world;
-    this.#releaseFailed = releaseFailed;
-  }
+  constructor(
+    private readonly world: () => TestWorld,
+    private readonly releaseFailed: (broker: RunningBroker) => Promise<void>,
+  ) {}
 
   async stop(nodeId: number): Promise<void> {
     const index = this.#indexOf(nodeId);
     await this.#abandon(nodeId);
-    await this.#world().brokers[index]!.stop();
+    await this.world().brokers[index]!.stop();
   }
 
   /**
@@ -55,15 +53,15 @@ export class NodeControls {
     abandoned.catch(() => {});
     const start = async (): Promise<void> => {
       // Waits for a stop in progress. One that failed, as on a failing disk, leaves data that the start recovers.
-      const stopped = this.#world().brokers[index]!;
-      await stopped.stop().catch(() => this.#releaseFailed(stopped));
-      await this.#world().startNode(index, abandoned);
+      const stopped = this.world().brokers[index]!;
+      await stopped.stop().catch(() => this.releaseFailed(stopped));
+      await this.world().startNode(index, abandoned);
     };
     const done = start().finally(() => this.#starts.delete(nodeId));
     done.catch((error: Error) => {
       // Without a quorum, the caller does not wait for this start.
       if (!(error instanceof TestControlError))
-        this.#world().brokers[index]!.services.logger.error(`Node ${nodeId} did not start: ${error.message}`);
+        this.world().brokers[index]!.services.logger.error(`Node ${nodeId} did not start: ${error.message}`);
     });
     return { done, abandon };
   }
@@ -76,19 +74,19 @@ export class NodeControls {
 
   /** Nodes of other processes are assumed to be up. */
   #isUp(nodeId: number): boolean {
-    const broker = this.#world().brokers.find((one) => one.nodeId === nodeId);
+    const broker = this.world().brokers.find((one) => one.nodeId === nodeId);
     return broker === undefined || isRunning(broker) || this.#starts.has(nodeId);
   }
 
   get #hasQuorum(): boolean {
-    const voters = this.#world().brokers[0]!.services.config.cluster?.voters ?? [];
+    const voters = this.world().brokers[0]!.services.config.cluster?.voters ?? [];
     return (
       voters.length === 0 || 2 * voters.filter(({ nodeId }) => this.#isUp(nodeId)).length > voters.length
     );
   }
 
   #indexOf(nodeId: number): number {
-    const ids = this.#world().brokers.map((broker) => broker.nodeId);
+    const ids = this.world().brokers.map((broker) => broker.nodeId);
     if (ids.includes(nodeId)) return ids.indexOf(nodeId);
     throw new TestControlError(`there is no node ${nodeId} in this process, only ${ids.join(', ')}`);
   }

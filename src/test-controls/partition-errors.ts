@@ -36,10 +36,7 @@ export function fetchedPartitions(
     partitions.map(({ partition }) => ({ topic, topicId, partition })),
   );
   const isKnown = (one: FetchedPartition): boolean =>
-    named.some(
-      ({ partition, topic, topicId }) =>
-        partition === one.partition && topic === one.topic && topicId === one.topicId,
-    );
+    named.some((other) => other.partition === one.partition && isSameTopic(one, other));
   const remembered = sessionEpoch > 0 ? fetchSessions.partitionsOf(sessionId) : [];
   return [...named, ...remembered.filter((one) => !isKnown(one))];
 }

@@ -40,7 +40,7 @@ export class RunningClients {
   /** Where the last `advance` ended or will end, in elapsed broker time, and when it began, in real time. */
   #jump: { readonly untilMs: number; readonly atMs: number } | null = null;
   readonly #evicted = new Set<string>();
-  /** The commands that have warned about running consumers, and the warnings about producers. */
+  /** The commands that have warned about running consumers, and the producers that a warning has named. */
   readonly #advised = new Set<string>();
 
   constructor(private readonly options: RunningClientsOptions) {
@@ -226,16 +226,16 @@ export class RunningClients {
   }
 
   #producerRisks(): readonly string[] {
-    const warnings = this.watch.links
+    const unsafe = this.watch.links
       .live()
-      .filter(({ isOpen, isUnacknowledged }) => isOpen && isUnacknowledged)
-      .map(
-        ({ client }) =>
-          `Producer ${client} may lose its next records: with acks=0, it can write to the closed connection without an error`,
-      );
-    const fresh = [...new Set(warnings)].filter((warning) => !this.#advised.has(warning));
-    for (const warning of fresh) this.#advised.add(warning);
-    return fresh;
+      .filter(({ isOpen, isUnacknowledged }) => isOpen && isUnacknowledged);
+    const fresh = new Set(unsafe.map(({ client }) => client)).difference(this.#advised);
+    for (const client of fresh) this.#advised.add(client);
+    return Array.from(
+      fresh,
+      (client) =>
+        `Producer ${client} may lose its next records: with acks=0, it can write to the closed connection without an error`,
+    );
   }
 
   /** @param recover  Removes the faults and starts all nodes. */

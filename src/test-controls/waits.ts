@@ -1,7 +1,6 @@
 /** Waits for conditions in the brokers. Waits poll on the real clock, so they work while time is frozen. */
 import type { RunningBroker } from '../broker/broker';
 import type { Cluster } from '../client/cluster';
-import type { MonotonicClock } from '../host/host';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { counted } from '../text/counted';
 import { durationMs } from '../text/duration';
@@ -15,6 +14,7 @@ import {
   observeLag,
   observeStability,
 } from './group-progress';
+import type { Operations } from './live/operations';
 
 export interface WaitOptions {
   /** Milliseconds, or a duration such as `5s`; 0 checks once. */
@@ -25,13 +25,6 @@ export type FaultWait = WaitOptions & { readonly hits?: number | undefined };
 export type StableWait = WaitOptions & { readonly members?: number | undefined };
 export type LagWait = WaitOptions & { readonly topic?: string | undefined };
 
-export interface WaitContext {
-  readonly faults: Faults;
-  positions(): ObservePositions;
-  clock(): MonotonicClock;
-  brokers(): readonly RunningBroker[];
-}
-
 const DEFAULT_TIMEOUT_MS = 30_000;
 const POLL_MS_MIN = 2;
 const POLL_MS_MAX = 50;
@@ -40,12 +33,13 @@ export const REQUEST_TIMEOUT_MS = 1_000;
 
 /** Each wait resolves with a description of the state that it found. */
 export class Waits {
-  readonly #context: WaitContext;
   #isClosed = false;
 
-  constructor(context: WaitContext) {
-    this.#context = context;
-  }
+  constructor(
+    private readonly faults: Faults,
+    private readonly operations: Operations,
+    private readonly positionsObserver: () => ObservePositions,
+  ) {}
 
   /** Pending waits reject at their next poll. */
   close(): void {
@@ -54,7 +48,7 @@ export class Waits {
 
   async forFault(id: number, options: FaultWait = {}): Promise<string> {
     const wanted = countOf(options, 'hits', 1) ?? 1;
-    const { faults } = this.#context;
+    const { faults } = this;
     return this.until(`fault ${id} to hit ${counted(wanted, 'time')}`, options, ['hits'], () => {
       const fault = faults.list().find((one) => one.id === id);
       if (fault === undefined) throw new TestControlError(`there is no fault ${id}`);
@@ -71,7 +65,7 @@ export class Waits {
   async forStableGroup(group: string, options: StableWait = {}): Promise<string> {
     const members = countOf(options, 'members', 0);
     const goal = `group ${group} to be stable${members === undefined ? '' : ` with ${counted(members, 'member')}`}`;
-    const positions = this.#context.positions();
+    const positions = this.positionsObserver();
     return this.until(goal, options, ['members'], () =>
       this.#observeGroup(group, members === 0, (cluster) =>
         observeStability(cluster, group, members, positions),
@@ -80,7 +74,7 @@ export class Waits {
   }
 
   async forZeroLag(group: string, options: LagWait = {}): Promise<string> {
-    const positions = this.#context.positions();
+    const positions = this.positionsObserver();
     return this.until(`the lag of group ${group} to be 0`, options, ['topic'], () =>
       this.#observeGroup(group, false, (cluster) => observeLag(cluster, group, options.topic, positions)),
     );
@@ -93,7 +87,7 @@ export class Waits {
   ): Promise<Observation> {
     if (typeof group !== 'string' || group === '')
       throw new TestControlError(`group: ${JSON.stringify(group)}: expected a group id`);
-    const brokers = this.#context.brokers();
+    const brokers = this.operations.brokers();
     // Looking for a coordinator would create this topic.
     const hasGroups = ({ services }: RunningBroker) =>
       services.metadata.image.topicsByName.has(CONSUMER_OFFSETS_TOPIC_NAME);
@@ -110,7 +104,7 @@ export class Waits {
     observe: (leftMs: number) => Observation | Promise<Observation>,
   ): Promise<string> {
     const timeoutMs = timeoutOf(options, ownOptions);
-    const clock = this.#context.clock();
+    const clock = this.operations.services.host.monotonic;
     const deadlineMs = clock.nowMs() + timeoutMs;
     for (let pauseMs = POLL_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, POLL_MS_MAX)) {
       if (this.#isClosed) throw new TestControlError(`the broker was stopped while waiting for ${goal}`);

@@ -161,8 +161,8 @@ export const CONTROL_MUTANTS: readonly Mutant[] = [
     name: 'a lagging consumer is out of range after a clear',
     rule: 'test controls do what they say',
     file: 'src/test-controls/live/clear.ts',
-    find: 'this.offsets.set(topic.id, offsets);',
-    replace: '',
+    find: 'this.offsets.getOrInsert(topic.id, [])',
+    replace: '[] as number[]',
     simulation,
   },
   {

@@ -25,16 +25,12 @@ export function infoOf(
   const transactions = new Set<string>();
 
   const addTopic = (one: unknown): void => {
-    if (typeof one === 'string') {
-      if (!topics.has(one)) topics.set(one, new Set());
-      return;
-    }
+    if (typeof one === 'string') return void topics.getOrInsert(one, new Set());
     const { name, topic, topicId, topicName } = one as Fields;
     const found = [name, topic, topicName].find((value) => typeof value === 'string' && value !== '');
     const known = (found as string | undefined) ?? nameOfTopic(String(topicId));
     if (known === undefined) return;
-    const partitions = topics.get(known) ?? new Set<number>();
-    topics.set(known, partitions);
+    const partitions = topics.getOrInsert(known, new Set());
     for (const [key, value] of Object.entries(one as Fields)) {
       if (!/partition/i.test(key) || !Array.isArray(value)) continue;
       for (const each of value) partitions.add(partitionOf(each));

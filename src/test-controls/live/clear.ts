@@ -266,8 +266,7 @@ export class Clearing {
 
   /** Returns the new start of each partition. */
   async #deleteRecords(topic: TopicImage): Promise<readonly PartitionOffset[]> {
-    const offsets = this.offsets.get(topic.id) ?? [];
-    this.offsets.set(topic.id, offsets);
+    const offsets = this.offsets.getOrInsert(topic.id, []);
     const ends: number[] = [];
     await this.operations.onLeaders('delete the records of', topic, (log, { upkeep }, done) => {
       // Records that are appended but not committed yet must go too. A new leader may lack some.

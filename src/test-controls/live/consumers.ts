@@ -6,7 +6,7 @@
  * if its test has failed. Consumers are recognized by their member ids, and by their client ids if a restart loses those.
  */
 import type { JoinGroupRequest } from '../../../protocol';
-import { partitionKey } from '../../client/admin/offsets';
+import { offsetsByKey, partitionKey } from '../../client/admin/offsets';
 import { subscriptionOf } from '../../coordinator/group/subscription';
 import { Key } from './api-keys';
 import { idleResponse } from './idle-member';
@@ -223,7 +223,8 @@ export class Consumers {
 
   /** Call when the data is ready for the next test. */
   afterReset(): void {
-    for (const [groupId, group] of this.#groups) this.#noteOffsets(groupId, group);
+    for (const [groupId, group] of this.#groups)
+      group.offsets = offsetsByKey(this.operations.committedOffsets(groupId));
   }
 
   isMember(groupId: string, link: Link): boolean {
@@ -262,11 +263,6 @@ export class Consumers {
       .flatMap((groupId) => this.#running(groupId))
       .filter((one) => one.isNamed || (one.link.isOpen && this.#isLeftOver(one)))
       .map(describe);
-  }
-
-  #noteOffsets(groupId: string, group: Group): void {
-    const offsets = this.operations.committedOffsets(groupId);
-    group.offsets = new Map(offsets.map((one) => [partitionKey(one), one.offset]));
   }
 
   #isLeftOver({ isOfApplication, resetCount, test }: Consumer): boolean {
@@ -359,9 +355,12 @@ export class Consumers {
     };
     const replaced = former ?? leftOver;
     if (replaced !== undefined) replaced.successor = consumer;
-    const group = this.#groups.get(groupId) ?? { consumers: [], applicationCount: 0, offsets: new Map() };
+    const group = this.#groups.getOrInsert(groupId, {
+      consumers: [],
+      applicationCount: 0,
+      offsets: new Map(),
+    });
     group.consumers = [...this.#running(groupId), consumer];
-    this.#groups.set(groupId, group);
     return consumer;
   }
 
@@ -459,7 +458,7 @@ export class Consumers {
     consumer.state = 'removed';
     consumer.reason = reason;
     consumer.mustRejoin = true;
-    removeMember(this.operations, consumer);
+    removeMember(this.operations, consumer.apiKey, consumer.groupId, consumer.memberId);
     // If a control has closed its connection, the new member may be the same consumer.
     if (consumer.isNamed || !consumer.link.isOpen) return;
     consumer.isNamed = true;

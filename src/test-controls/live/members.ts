@@ -49,7 +49,7 @@ export class Members {
     if (known === undefined && this.#additionsUntilSweep-- <= 0)
       this.#additionsUntilSweep = this.live().reduce((sum, { members }) => sum + members.size, 0);
     if (known?.link !== link) this.#limit(link, groupId, memberId);
-    const { members } = this.#groups.get(groupId) ?? this.#add(groupId);
+    const { members } = this.#groups.getOrInsertComputed(groupId, () => this.#newGroup(groupId));
     if (known === undefined) {
       // The new id replaces one that this client had before it joined again.
       const [oldId] =
@@ -151,8 +151,8 @@ export class Members {
     this.#groups.get(group)!.members.delete(id);
   }
 
-  #add(groupId: string): LiveGroup {
-    const group = {
+  #newGroup(groupId: string): LiveGroup {
+    return {
       groupId,
       members: new Map(),
       isShare: false,
@@ -163,8 +163,6 @@ export class Members {
       startedMs: Number.NEGATIVE_INFINITY,
       assignedMs: this.links.nowMs(),
     };
-    this.#groups.set(groupId, group);
-    return group;
   }
 
   #isLive({ lastSeenMs, link }: SeenMember): boolean {

@@ -19,11 +19,9 @@ const LEAVING = {
 
 export function removeMember(
   operations: Operations,
-  {
-    apiKey,
-    groupId,
-    memberId,
-  }: { readonly apiKey: number; readonly groupId: string; readonly memberId: string },
+  apiKey: number,
+  groupId: string,
+  memberId: string,
 ): void {
   const groups = operations.coordinatorOf(groupId);
   const members = [{ memberId, groupInstanceId: null, reason: 'an earlier test left it open' }];

@@ -3,16 +3,12 @@
  * sent afterwards. Their topics exist again, their groups have offsets, and their old positions are rejected.
  */
 import { ErrorCode } from '../../../protocol';
-import {
-  byTopic,
-  type LogRange,
-  offsetsByKey,
-  partitionKey,
-  partitionName,
-} from '../../client/admin/offsets';
+import { type LogRange, offsetsByKey, partitionKey, partitionName } from '../../client/admin/offsets';
+import { moveShareGroup, shareOffsets } from '../../client/admin/share-groups';
 import type { TopicImage } from '../../metadata/types';
+import { withControlClient } from '../common/control-client';
 import { clientsOf, type LiveGroup, needsTopic } from './members';
-import type { Operations } from './operations';
+import { type Operations, TIMEOUT_MS } from './operations';
 import { lostSettings } from './setup';
 import type { OldPosition } from './stale-positions';
 import type { ClientWatch } from './watch';
@@ -101,10 +97,7 @@ export class Rewind {
     await Promise.all(
       this.#groups.map((group) => {
         const read = [...logs.values()].filter(({ topic }) => group.topics.includes(topic));
-        if (read.length === 0) return null;
-        return (group.isShare ? this.#startShares(group, read) : this.#commitMissing(group, read)).catch(
-          this.#failed,
-        );
+        return this.#commitMissing(group, read).catch(this.#failed);
       }),
     );
   }
@@ -169,13 +162,30 @@ export class Rewind {
   }
 
   /** Where a group has no valid offset, it gets the one that `auto.offset.reset` would choose at this moment. */
-  async #commitMissing({ groupId, startsAtEarliest }: LiveGroup, logs: readonly LogRange[]): Promise<void> {
+  async #commitMissing(
+    { groupId, isShare, startsAtEarliest }: LiveGroup,
+    logs: readonly LogRange[],
+  ): Promise<void> {
+    const { operations } = this;
+    // Any other policy starts a share group before the new records by itself.
+    if (logs.length === 0 || (isShare && !operations.startsSharesAtLatest(groupId))) return;
     // The response shows that the coordinator has loaded the group.
     const request = { groupId, memberId: null, memberEpoch: -1, requireStable: false, topics: [] };
-    await this.operations.onCoordinator('read the offsets of', groupId, (groups, done) =>
-      groups.fetchOffsets(request, (response) => done([response])),
+    await operations.onCoordinator(
+      'read the offsets of',
+      groupId,
+      (groups, done) => groups.fetchOffsets(request, (response) => done([response])),
+      [ErrorCode.GROUP_ID_NOT_FOUND],
     );
-    const known = offsetsByKey(this.operations.committedOffsets(groupId));
+    if (isShare)
+      return withControlClient(operations.brokers(), TIMEOUT_MS, async (cluster) => {
+        const known = offsetsByKey(operations.groupView(groupId) ? await shareOffsets(cluster, groupId) : []);
+        const ends = logs.flatMap((log) =>
+          known.has(partitionKey(log)) ? [] : { ...log, offset: log.endOffset },
+        );
+        if (ends.length > 0) await moveShareGroup(cluster, groupId, ends);
+      });
+    const known = offsetsByKey(operations.committedOffsets(groupId));
     const offsets = logs
       .filter((log) => {
         const offset = known.get(partitionKey(log)) ?? -1;
@@ -183,40 +193,6 @@ export class Rewind {
       })
       .map((log) => ({ ...log, offset: startsAtEarliest ? log.startOffset : log.endOffset }));
     await this.operations.commit(groupId, offsets);
-  }
-
-  async #startShares({ groupId }: LiveGroup, logs: readonly LogRange[]): Promise<void> {
-    const { operations } = this;
-    // Any other policy starts before the new records by itself.
-    if (!operations.startsSharesAtLatest(groupId)) return;
-    const known = new Set<string>();
-    await operations.onCoordinator(
-      'read the offsets of',
-      groupId,
-      ({ share }, done) =>
-        share.describeOffsets({ groupId, topics: null }, (response) => {
-          for (const { partitions, topicName } of response.topics)
-            for (const { partitionIndex, startOffset } of partitions)
-              if (startOffset >= 0) known.add(partitionKey({ topic: topicName, partition: partitionIndex }));
-          done([response, ...response.topics.flatMap(({ partitions }) => partitions)]);
-        }),
-      [ErrorCode.GROUP_ID_NOT_FOUND],
-    );
-    const topics = [...byTopic(logs.filter((log) => !known.has(partitionKey(log))))].map(
-      ([topicName, missing]) => ({
-        topicName,
-        partitions: missing.map(({ endOffset, partition }) => ({
-          partitionIndex: partition,
-          startOffset: endOffset,
-        })),
-      }),
-    );
-    if (topics.length === 0) return;
-    await operations.onCoordinator('set the offsets of', groupId, ({ share }, done) =>
-      share.alterOffsets({ groupId, topics }, (response) =>
-        done([response, ...response.topics.flatMap(({ partitions }) => partitions)]),
-      ),
-    );
   }
 
   /** The data has been replaced as requested, so the command still succeeds. */

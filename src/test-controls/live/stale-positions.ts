@@ -34,9 +34,7 @@ export class StalePositions {
 
   /** @param log  The partition after the rewind. */
   add(position: OldPosition, log: LogRange): void {
-    const key = partitionKey(position);
-    if (!this.#pending.has(key)) this.#pending.set(key, { log, positions: new Set() });
-    this.#pending.get(key)!.positions.add(position);
+    this.#pending.getOrInsert(partitionKey(position), { log, positions: new Set() }).positions.add(position);
   }
 
   /** The positions whose consumers have not fetched from the new log yet. */

@@ -158,12 +158,9 @@ class Replay {
 
   #connect(line: RequestLine, node: number): Promise<ClientConnection> {
     const key = `${line.node} ${line.connection} ${node}`;
-    if (!this.#connections.has(key)) {
-      const address = this.#options.brokers.find(({ nodeId }) => nodeId === node)!.listeners[0]!;
-      const options = { clientId: line.client ?? '', timeoutMs: RESPONSE_TIMEOUT_MS };
-      this.#connections.set(key, ClientConnection.open(address, options));
-    }
-    return this.#connections.get(key)!;
+    const address = this.#options.brokers.find(({ nodeId }) => nodeId === node)!.listeners[0]!;
+    const options = { clientId: line.client ?? '', timeoutMs: RESPONSE_TIMEOUT_MS };
+    return this.#connections.getOrInsertComputed(key, () => ClientConnection.open(address, options));
   }
 
   async #exchange(
