@@ -225,7 +225,7 @@ export class TestControls implements Controlled {
   /** Without an id, removes all faults. The promise waits for the brokers whose disk was full to notice the space. */
   removeFault(id?: number): Promise<void> {
     const before = this.#filledBy(this.#faults.list());
-    if (!this.#faults.remove(id) && id !== undefined) throw new TestControlError(`there is no fault ${id}`);
+    if (!this.#faults.remove(id)) throw new TestControlError(`there is no fault ${id}`);
     const after = this.#filledBy(this.#faults.list());
     return this.#untilRoom(before.filter((broker) => !after.includes(broker)));
   }

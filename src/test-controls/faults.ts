@@ -68,12 +68,11 @@ export class Faults {
     return id;
   }
 
-  /** Without an id, removes all rules. */
+  /** Without an id, removes all rules. Returns false for an unknown id. */
   remove(id?: number): boolean {
     if (id !== undefined) return this.#orders.delete(id);
-    const had = this.#orders.size > 0;
     this.#orders.clear();
-    return had;
+    return true;
   }
 
   list(): readonly OrderedFault[] {

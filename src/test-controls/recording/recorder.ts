@@ -1,9 +1,9 @@
 /** Records the requests of clients and the outcome of each. */
 import { apiByKey } from '../../../protocol';
 import type { Handler } from '../../handlers/common/handler';
-import { withPromise } from '../../handlers/common/with-promise';
 import type { Logger } from '../../telemetry/logger';
 import { isControlRequest, isForwarded } from '../common/control-client';
+import { respondedBy } from '../common/responses';
 import { type Line, misroutedPartitions, responseInfo } from './lines';
 import { type JsonObject, toJson } from './readable';
 import { withoutSecrets } from './secrets';
@@ -74,15 +74,12 @@ export class Recorder {
           version: header.apiVersion,
           ...(redacted === null ? { body: json } : { body: redacted, redacted: true }),
         });
-        const handled = withPromise(real.handle(body, context));
-        const onResponse = (response: unknown): void => {
+        return respondedBy(real.handle(body, context), (response) => {
           const misrouted = api === 'Produce' ? misroutedPartitions(response) : [];
           const info = { ...responseInfo(response), ...(misrouted.length > 0 && { misrouted }) };
           this.#add(broker.logger, { ms: this.#now(), answer: request, ...info });
-        };
-        if (handled.response instanceof Promise) handled.response.then(onResponse, () => {});
-        else onResponse(handled.response);
-        return handled;
+          return response;
+        });
       },
     };
   }
