@@ -59,12 +59,13 @@ export const isForwarded = ({ connection, header }: RequestContext): boolean =>
 
 /** The caller closes the client. @param brokers  At least one, all running. */
 export function controlClient(brokers: readonly RunningBroker[], timeoutMs: number): Cluster {
+  const { endOfTurn, monotonic: clock } = brokers[0]!.services.host;
   const dial = async ({ host }: Address): Promise<InProcessSocket> => {
     const nodeId = nodeIdOfInProcessHost(host) ?? -1;
     // A broker of this process is reached directly, since a fault may have cut the link to it.
     const entry = brokers.find((broker) => broker.nodeId === nodeId) ?? brokers[0]!;
     try {
-      return await InProcessSocket.open((stream) => entry.connect(nodeId, stream, brokerCaller));
+      return await InProcessSocket.open((stream) => entry.connect(nodeId, stream, brokerCaller), endOfTurn);
     } catch (error) {
       throw new BrokerConnectionError(
         'UNREACHABLE',
@@ -73,7 +74,7 @@ export function controlClient(brokers: readonly RunningBroker[], timeoutMs: numb
     }
   };
   const bootstrap = brokers.map(({ nodeId }) => inProcessEndpoint(nodeId));
-  return new Cluster({ bootstrap, clientId: CLIENT_ID, dial, timeoutMs });
+  return new Cluster({ bootstrap, clientId: CLIENT_ID, clock, dial, timeoutMs });
 }
 
 export async function withControlClient<T>(
