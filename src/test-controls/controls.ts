@@ -59,7 +59,7 @@ export class TestControls implements Controlled {
   readonly #faults = new Faults();
   readonly #recorder = new Recorder(() => this.#host.monotonic.nowMs());
   readonly #operations = new Operations(() => this.#brokers.brokers);
-  readonly #waits = new Waits(this.#faults, this.#operations, () => this.#clients.positionsObserver());
+  readonly #waits = new Waits(this.#faults, this.#operations, (ms) => this.#clients.positionsObserver(ms));
   readonly #nodes = new NodeControls(
     () => this.#brokers,
     (broker) => this.#releaseFailed(broker),

@@ -18,8 +18,8 @@ import type { TestWorld } from './storage';
 
 const OPTION = '--live-clients (liveClients in Node and Java, live_clients in Python)';
 const CLIENTS_SHOWN = 5;
-/** A member that seeks and then pauses never shows its position, so a wait ends with a warning after this time. */
-const POSITION_MS_MAX = 10_000;
+/** A member that seeks and then pauses never shows its position, so a wait ends with a warning after a third of its timeout. */
+const POSITION_MS_MIN = 10_000;
 
 export interface RunningClientsOptions {
   /** The option `--live-clients`. */
@@ -165,9 +165,9 @@ export class RunningClients {
   }
 
   /** For one wait, which begins now. */
-  positionsObserver(): ObservePositions {
+  positionsObserver(timeoutMs: number): ObservePositions {
     const [operations, { members, positions }] = [this.#operations, this.watch];
-    const startMs = this.options.nowMs();
+    const [startMs, limitMs] = [this.options.nowMs(), Math.max(POSITION_MS_MIN, timeoutMs / 3)];
     return (found, matters) => {
       if (!operations.hasWholeCluster) return { holds: true, state: '; its positions are unknown' };
       const group = members.survey(operations.brokers()).find(({ groupId }) => groupId === found.group);
@@ -178,7 +178,7 @@ export class RunningClients {
       const names = [...new Set(missing.filter(matters).map(partitionName))];
       if (names.length === 0) return { holds: true, state: '' };
       const lack = `no member has begun to read ${listed(names, ', ')}`;
-      const isOver = this.options.nowMs() >= Math.max(startMs, group?.assignedMs ?? 0) + POSITION_MS_MAX;
+      const isOver = this.options.nowMs() >= Math.max(startMs, group?.assignedMs ?? 0) + limitMs;
       if (isOver)
         this.options.warn(
           `Group ${found.group} may skip the next records: ${lack}. A consumer chooses its position only while it is polled`,

@@ -38,7 +38,7 @@ export class Waits {
   constructor(
     private readonly faults: Faults,
     private readonly operations: Operations,
-    private readonly positionsObserver: () => ObservePositions,
+    private readonly positionsObserver: (timeoutMs: number) => ObservePositions,
   ) {}
 
   /** Pending waits reject at their next poll. */
@@ -65,7 +65,7 @@ export class Waits {
   async forStableGroup(group: string, options: StableWait = {}): Promise<string> {
     const members = countOf(options, 'members', 0);
     const goal = `group ${group} to be stable${members === undefined ? '' : ` with ${counted(members, 'member')}`}`;
-    const positions = this.positionsObserver();
+    const positions = this.positionsObserver(timeoutOf(options, ['members']));
     return this.until(goal, options, ['members'], () =>
       this.#observeGroup(group, members === 0, (cluster) =>
         observeStability(cluster, group, members, positions),
@@ -74,7 +74,7 @@ export class Waits {
   }
 
   async forZeroLag(group: string, options: LagWait = {}): Promise<string> {
-    const positions = this.positionsObserver();
+    const positions = this.positionsObserver(timeoutOf(options, ['topic']));
     return this.until(`the lag of group ${group} to be 0`, options, ['topic'], () =>
       this.#observeGroup(group, false, (cluster) => observeLag(cluster, group, options.topic, positions)),
     );

@@ -66,6 +66,15 @@ test.each([-1, 0])(
     }),
 );
 
+test('a longer timeout gives a slow member more time', () =>
+  onSite(false, async (site) => {
+    await heartbeat(site.connect());
+    expect(await outcome(site, site.controls.waitForStableGroup('g', { timeout: '45s' }))).toEqual([
+      15,
+      true,
+    ]);
+  }));
+
 test('a share group has not started before the broker has chosen its offsets', () =>
   onSite(false, async (site) => {
     const app = site.connect();
