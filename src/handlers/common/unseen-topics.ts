@@ -1,5 +1,4 @@
 /** With `as.version`, the topics whose automatic creation Kafka would not have finished yet. */
-import { ErrorCode } from '../../../protocol';
 import type { CreatableTopic, CreatedTopic, TopicImage } from '../../metadata/types';
 
 /**
@@ -10,8 +9,8 @@ const UNSEEN_MS = 200;
 const REMEMBERED_MAX = 1_000;
 
 export class UnseenTopics {
-  /** By name. The id is known once the creation has ended, and tells the topic from a later one of that name. */
-  readonly #creations = new Map<string, { readonly untilMs: number; id?: string }>();
+  /** By name. The id in the result tells the topic from a later one of that name. */
+  readonly #creations = new Map<string, { readonly untilMs: number; result?: CreatedTopic }>();
 
   noteBegun(topics: readonly CreatableTopic[], nowMs: number): void {
     for (const [name, { untilMs }] of this.#creations) if (untilMs <= nowMs) this.#creations.delete(name);
@@ -21,14 +20,19 @@ export class UnseenTopics {
   }
 
   noteEnded(results: readonly CreatedTopic[]): void {
-    for (const { errorCode, name, topicId } of results) {
-      const creation = this.#creations.get(name);
-      if (creation !== undefined && errorCode === ErrorCode.NONE) creation.id = topicId;
+    for (const result of results) {
+      const creation = this.#creations.get(result.name);
+      if (creation !== undefined) creation.result ??= result;
     }
+  }
+
+  /** The result of the previous attempt, which ended after its response. */
+  resultOf(name: string): CreatedTopic | undefined {
+    return this.#creations.get(name)?.result;
   }
 
   has({ id, name }: TopicImage, nowMs: number): boolean {
     const creation = this.#creations.get(name);
-    return creation !== undefined && (creation.id ?? id) === id && nowMs < creation.untilMs;
+    return creation !== undefined && (creation.result?.topicId ?? id) === id && nowMs < creation.untilMs;
   }
 }

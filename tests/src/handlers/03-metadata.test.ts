@@ -221,18 +221,21 @@ test('a leader is in sync as soon as it is named', async () => {
   });
 });
 
-test('the reason why a topic cannot be created is logged once, if it stays missing', async () => {
-  broker = await startSimulatedBroker({ 'cordoned.log.dirs': '*' });
-  const counts: number[] = [];
-  for (const pauseMs of [0, 9_000, 10_000]) {
-    broker.world.scheduler.advance(pauseMs);
-    expect((await request(12, [{ name: 't' }])).topics[0]!.errorCode).toBe(
-      ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-    );
-    counts.push(broker.lines.filter((line) => line.includes('could not be created automatically')).length);
-  }
-  expect(counts).toEqual([0, 1, 1]);
-});
+test.each([{}, { 'as.version': '4.4' }])(
+  'with %j, the reason why a topic cannot be created is logged once, if it stays missing',
+  async (settings) => {
+    broker = await startSimulatedBroker({ 'cordoned.log.dirs': '*', ...settings });
+    const counts: number[] = [];
+    for (const pauseMs of [0, 9_000, 10_000]) {
+      broker.world.scheduler.advance(pauseMs);
+      expect((await request(12, [{ name: 't' }])).topics[0]!.errorCode).toBe(
+        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+      );
+      counts.push(broker.lines.filter((line) => line.includes('could not be created automatically')).length);
+    }
+    expect(counts).toEqual([0, 1, 1]);
+  },
+);
 
 test('a topic that is created causes no warning, and one that exceeds a limit gets its error', async () => {
   expect([(await request(12, [{ name: 'new' }])).topics[0]!.errorCode, broker.lines]).toEqual([0, []]);
