@@ -33,8 +33,9 @@ export class LongPolls implements Workaround {
   }
 
   readonly #fetch: Wrapper<FetchRequest> = (inner, request, context) => {
-    const endsEarly = this.#maybeYield(request, context, this.#loops.isDefaultFetch(request, context));
-    if (!endsEarly || !this.#isFast) return inner.handle(request, context);
+    const endsEarly = this.#maybeYield(request, context, this.#loops.fetchesAgain(request, context));
+    if (!endsEarly || !this.#isFast || !this.#loops.isDefaultFetch(request, context))
+      return inner.handle(request, context);
     let position = 0;
     for (const { partitions } of request.topics)
       for (const { fetchOffset } of partitions) position += asOffset(fetchOffset) + 1;
@@ -42,8 +43,9 @@ export class LongPolls implements Workaround {
   };
 
   readonly #shareFetch: Wrapper<ShareFetchRequest> = (inner, request, context) => {
-    const endsEarly = this.#maybeYield(request, context, this.#loops.isDefaultShareFetch(request, context));
-    if (!endsEarly || !this.#isFast) return inner.handle(request, context);
+    const endsEarly = this.#maybeYield(request, context, this.#loops.isShareConsumer(context));
+    if (!endsEarly || !this.#isFast || !this.#loops.isDefaultShareFetch(request))
+      return inner.handle(request, context);
     let position = 0;
     for (const { partitions } of request.topics)
       for (const { acknowledgementBatches } of partitions) position += acknowledgementBatches.length + 1;
@@ -51,8 +53,8 @@ export class LongPolls implements Workaround {
   };
 
   /** Returns whether the poll may end early. A client with a larger `minBytes` wants batches, which that would change. */
-  #maybeYield({ minBytes }: Poll, context: RequestContext, isDefault: boolean): boolean {
-    const endsEarly = isDefault && minBytes <= 1;
+  #maybeYield({ minBytes }: Poll, context: RequestContext, isInLoop: boolean): boolean {
+    const endsEarly = isInLoop && minBytes <= 1;
     const yieldsTo = this.#loops.hasOneFetcher(context) ? 'any request' : 'other APIs';
     context.connection.pollYieldsTo = endsEarly ? yieldsTo : undefined;
     return endsEarly;

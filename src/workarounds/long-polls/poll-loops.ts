@@ -1,6 +1,6 @@
 /**
- * Recognizes the consumers that send another Fetch after an empty response, and whose wait is their library's default. A program
- * that has chosen its wait may act on an empty response, so it keeps that wait, as does any other client.
+ * Recognizes the consumers that send another Fetch after an empty response. Any other client keeps its wait. librdkafka and KafkaJS
+ * show that response to the program, which may stop there, so they count only with their default wait.
  */
 import type { FetchRequest, OffsetCommitRequest, ShareFetchRequest } from '../../../protocol';
 import { IN_PROCESS_LISTENER } from '../../config/in-process-listener';
@@ -46,18 +46,18 @@ export class PollLoops {
     18: observer((_request, context) => this.#signsOf(context).noteApiVersions(context.header.apiVersion)),
   };
 
-  isDefaultFetch(request: FetchRequest, context: RequestContext): boolean {
+  fetchesAgain(request: FetchRequest, context: RequestContext): boolean {
     const { connection, header } = context;
     if (connection.listenerName === IN_PROCESS_LISTENER) return false;
     const { maxWaitMs, sessionEpoch } = request;
     const software = connection.client?.software?.name;
     const knowsSessions = header.apiVersion >= FIRST_VERSION_WITH_SESSIONS;
-    if (software !== undefined && (ALWAYS_LOOPING.has(software) || isLibrdkafka(software)))
-      return maxWaitMs === WaitMs.usual;
+    if (software !== undefined && ALWAYS_LOOPING.has(software)) return true;
+    if (isLibrdkafka(software)) return maxWaitMs === WaitMs.usual;
     // The defaults of these two libraries' raw requests differ from what their consumers send.
-    if (software === FRANZ_GO) return knowsSessions && sessionEpoch >= 0 && maxWaitMs === WaitMs.franzGo;
+    if (software === FRANZ_GO) return knowsSessions && sessionEpoch >= 0;
     if (software === 'sarama')
-      return knowsSessions && sessionEpoch === WITHOUT_SESSION && maxWaitMs === WaitMs.usual;
+      return knowsSessions && sessionEpoch === WITHOUT_SESSION && maxWaitMs <= WaitMs.usual;
     if (software !== undefined) return false;
     if (header.apiVersion === KafkaGoVersion.fetch) return this.#kafkaGo.onFetch(request, context);
     // @platformatic/kafka is left out, because a stream with `maxFetches` counts empty responses, and no request shows that option.
@@ -68,11 +68,19 @@ export class PollLoops {
     );
   }
 
-  isDefaultShareFetch({ maxWaitMs }: ShareFetchRequest, { connection }: RequestContext): boolean {
+  isShareConsumer({ connection }: RequestContext): boolean {
     const software = connection.client?.software?.name;
-    return (
-      (software === JAVA || software === FRANZ_GO || isLibrdkafka(software)) && maxWaitMs === WaitMs.usual
-    );
+    return software === JAVA || software === FRANZ_GO || isLibrdkafka(software);
+  }
+
+  /** For a client that fetches again. Those that do not name their software are recognized only with their default wait. */
+  isDefaultFetch({ maxWaitMs }: FetchRequest, { connection }: RequestContext): boolean {
+    const software = connection.client?.software?.name;
+    return software === undefined || maxWaitMs === (software === FRANZ_GO ? WaitMs.franzGo : WaitMs.usual);
+  }
+
+  isDefaultShareFetch({ maxWaitMs }: ShareFetchRequest): boolean {
+    return maxWaitMs === WaitMs.usual;
   }
 
   /** Two consumers that share a connection would end each other's polls for ever. Java closes its session with a second Fetch. */

@@ -75,25 +75,27 @@ test.each<[string, number, Fetch, number]>([
   expect(await (await connect(software)).fetch(version, body)).toBe(expectedMs);
 });
 
-test.each<[string, number, Fetch, number]>([
-  [JAVA, 17, {}, 500],
-  ['confluent-kafka-python', 16, {}, 500],
-  ['kafka-python', 11, {}, 500],
-  ['aiokafka', 11, {}, 500],
-  ['sarama', 11, {}, 500],
-  ['kgo', 17, { sessionEpoch: 0 }, 5_000],
-  ['', 11, {}, 5_000],
+const WAITS_MS = [300, 500, 600, 3_000, 5_000, 6_000];
+
+test.each<[string, number, Fetch, number, number[]]>([
+  [JAVA, 17, {}, 500, WAITS_MS],
+  ['confluent-kafka-python', 16, {}, 500, [500]],
+  ['kafka-python', 11, {}, 500, WAITS_MS],
+  ['aiokafka', 11, {}, 500, WAITS_MS],
+  ['sarama', 11, {}, 500, [300, 500]],
+  ['kgo', 17, { sessionEpoch: 0 }, 5_000, WAITS_MS],
+  ['', 11, {}, 5_000, [5_000]],
 ])(
-  'of the polls of "%s" in v%d with %j, only that of %d ms ends early',
-  async (software, version, body, defaultMs) => {
+  'of the polls of "%s" in v%d with %j, only that of %d ms is shortened, and those of %j yield',
+  async (software, version, body, defaultMs, yieldingMs) => {
     const { connect } = await site();
     await (await connect()).request(MetadataRequest, 6, { topics: [] });
-    for (const maxWaitMs of [300, 500, 600, 3_000, 5_000, 6_000]) {
+    for (const maxWaitMs of WAITS_MS) {
       const { fetch, request, sendFetch } = await connect(software);
-      const isDefault = maxWaitMs === defaultMs;
-      expect(await fetch(version, { ...body, maxWaitMs })).toBe(isDefault ? 100 : maxWaitMs);
+      expect(await fetch(version, { ...body, maxWaitMs })).toBe(maxWaitMs === defaultMs ? 100 : maxWaitMs);
       sendFetch(version, { ...body, maxWaitMs });
-      expect(await request(MetadataRequest, 9, { topics: [] })).toBe(isDefault ? 0 : maxWaitMs);
+      const delayMs = await request(MetadataRequest, 9, { topics: [] });
+      expect(delayMs).toBe(yieldingMs.includes(maxWaitMs) ? 0 : maxWaitMs);
     }
   },
 );
