@@ -307,7 +307,6 @@ async function fetches({ admin, producer, reader }: Clients, report: Report): Pr
     );
   });
 
-  // The fast timing would end a poll for a single byte early.
   await report.case('a fetch at the end waits maxWaitTime and answers nothing', async () => {
     const startMs = performance.now();
     const { messages, errorCode } = await reader.fetch(topic, 0, '100', { maxWaitTime: 300, minBytes: 2 });
