@@ -34,7 +34,7 @@ export function keptValues(config: BrokerConfig, topics: readonly Topic[]): Kept
     // Seeds and `produce` hold the retention of topics on purpose.
     const [held, isNote] = [heldBy(name), name === 'retention.ms'];
     const cause = isNote
-      ? `The records of ${someOf(held)} are kept without a time limit, because they are from a clone, or some were older than the default retention when they arrived.`
+      ? `The records of ${someOf(held)} are kept without a time limit, because some were older than the default retention when they arrived.`
       : `The records of ${someOf(held)} are neither compacted nor deleted, because ${CLEANUP_POLICY} was removed.`;
     const altering = (text: string): string => `run \`pyralog topic alter TOPIC --set ${name}=${text}\``;
     if (held.length > 0) found.push({ cause, remedy: remedies(`log.${name}`, '-1', altering), isNote });

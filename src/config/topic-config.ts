@@ -64,7 +64,7 @@ export interface TopicConfig {
 }
 
 /** Applications also write "for ever" as a huge time, as Debezium does. */
-export const isUnlimited = (ms: number): boolean => ms < 0 || ms >= 100 * 365 * 86_400_000;
+const CENTURY_MS = 100 * 365 * 86_400_000;
 
 const topicKeyOf = (name: string, broker: BrokerConfig): TopicKey | undefined =>
   keyInRelease(topicKeyByName.get(name), broker.value('as.version'));
@@ -157,7 +157,7 @@ export function resolveTopicConfig(
   return {
     cleanupPolicies: { delete: policies.includes('delete'), compact: policies.includes('compact') },
     retentionMs,
-    unlimitedRetention: isUnlimited(retentionMs) ? retentionOrigin : null,
+    unlimitedRetention: retentionMs < 0 || retentionMs >= CENTURY_MS ? retentionOrigin : null,
     retentionBytes: integer('retention.bytes'),
     segmentSizeBytes: integer(isSet('internal.segment.bytes') ? 'internal.segment.bytes' : 'segment.bytes'),
     segmentMs: integer('segment.ms'),

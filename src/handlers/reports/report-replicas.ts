@@ -98,10 +98,10 @@ function whatIsKept(
   const oldest = log.segments.find(({ nextOffset }) => nextOffset > startOffset);
   if (!cleanupPolicies.delete || oldest === undefined) return lines;
   if (retentionMs < 0) {
-    // Those releases stored it exactly like a user's setting. It matters only once a record is old.
+    // That release stored its guess exactly like a user's setting, and only for a record that was old.
     const mayBeGuess =
       config.unlimitedRetention === 'own' && isOlderThanDefault(oldest.firstTimestamp, nowMs);
-    const hint = `. If you did not set that, release 0.8.0 did when it loaded old records, or 0.9.0 for a clone. To delete what the broker's retention deletes, run: pyralog topic alter ${topicName} --delete retention.ms`;
+    const hint = `. If you did not set that, release 0.8.0 did when it loaded old records. To delete what the broker's retention deletes, run: pyralog topic alter ${topicName} --delete retention.ms`;
     lines.push(`${name}: records are kept forever (retention.ms=-1)${mayBeGuess ? hint : ''}`);
   } else if (oldest.maxTimestamp >= 0) {
     const dueMs = oldest.maxTimestamp + retentionMs;

@@ -10,7 +10,6 @@ import {
   sizeBytesOf,
   stampBatch,
 } from '../../../protocol/batch';
-import { HELD_RETENTION } from '../../base/held-retention';
 import { commitOffsets, committedOffsets } from '../../client/admin/groups';
 import {
   earliestTimestamp,
@@ -24,7 +23,6 @@ import { createTopics, deleteTopics } from '../../client/admin/topics';
 import type { Cluster } from '../../client/cluster';
 import { check, ResponseError } from '../../client/errors';
 import { sendBatch } from '../../client/produce/send-batch';
-import { isUnlimited } from '../../config/topic-config';
 import { SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
 import { encodeVerbatim } from '../../partition/replica/verbatim';
 import { counted } from '../../text/counted';
@@ -38,6 +36,8 @@ import { type ClonedPartition, type ClonedTopic, type Manifest, readManifest } f
 
 type Warn = (message: string) => void;
 
+/** A clone's records are old, and must be there in every later test. */
+const KEPT_FOR_EVER = { 'retention.ms': '-1', 'retention.bytes': '-1' } as const;
 const ATTEMPTS = 5;
 
 /**
@@ -90,9 +90,7 @@ async function createIfMissing(
 ): Promise<boolean> {
   const required =
     name === SCHEMAS_TOPIC_NAME ? SCHEMAS_TOPIC_CONFIGS.map((one) => [one.name, one.value] as const) : [];
-  // A clone's records are old, and must be there in every later test.
-  const hold = isUnlimited(Number(configs['retention.ms'])) ? {} : { 'retention.ms': HELD_RETENTION };
-  const settings = new Map([...Object.entries({ ...configs, ...hold }), ...required]);
+  const settings = new Map([...Object.entries({ ...configs, ...KEPT_FOR_EVER }), ...required]);
   const [result] = await createTopics(cluster, [
     { name, partitions: partitions.length, replicationFactor: -1, configs: [...settings] },
   ]);

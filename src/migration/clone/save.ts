@@ -115,8 +115,7 @@ class CloneWriter {
       names.includes(name),
     );
     for (const problem of problems) options.warn(problem);
-    // The retention of the source's brokers would overrule that of the broker which loads the clone.
-    const described = await describeSettings(source, names, ['min.compaction.lag.ms']);
+    const described = await describeSettings(source, names);
     const topics = new Map<string, ClonedTopic>();
     for (const topic of selected) {
       const settings = described.get(topic.name)!;

@@ -17,7 +17,7 @@ const ALWAYS_COPIED: readonly string[] = [
   'max.message.bytes',
   'message.timestamp.type',
 ];
-/** A mirror has these unless the source has the default. See `sourceValue`. */
+/** A copy has these unless the source has the default. See `sourceValue`. */
 const LIMITS: readonly string[] = ['min.compaction.lag.ms', 'retention.bytes', 'retention.ms'];
 
 const TOPICS_PER_REQUEST = 100;
@@ -35,19 +35,18 @@ interface DescribedSetting {
   readonly synonyms?: readonly { readonly name: string }[];
 }
 
-function isCopied({ configSource, name, value }: DescribedSetting, limits: readonly string[]): boolean {
+function isCopied({ configSource, name, value }: DescribedSetting): boolean {
   if (configSource === ConfigSource.topic || ALWAYS_COPIED.includes(name)) return true;
-  return limits.includes(name) && value !== topicKeyByName.get(name)!.defaultValue;
+  return LIMITS.includes(name) && value !== topicKeyByName.get(name)!.defaultValue;
 }
 
-/** @param limits  Those that are copied even if the topic inherits them from its broker. */
-export function sourceSettingsOf(described: readonly DescribedSetting[], limits = LIMITS): SourceSettings {
+export function sourceSettingsOf(described: readonly DescribedSetting[]): SourceSettings {
   const copied = new Map<string, string>();
   const skipped: string[] = [];
   for (const setting of described) {
     const { name, synonyms, value } = setting;
     if (synonyms?.[0]?.name === KEPT + name && name in HOLDS) copied.set(name, HOLDS[name]!);
-    if (value === null || copied.has(name) || !isCopied(setting, limits)) continue;
+    if (value === null || copied.has(name) || !isCopied(setting)) continue;
     if (mirrorTopicKeys.some((key) => key.name === name)) continue;
     // The copy may be served with any `as.version`.
     const key = removedKeys.has(name) ? undefined : topicKeyByName.get(name);
@@ -66,7 +65,6 @@ export const isCompacted = (settings: ReadonlyMap<string, string>): boolean =>
 export async function describeSettings(
   source: Cluster,
   names: readonly string[],
-  limits = LIMITS,
 ): Promise<ReadonlyMap<string, SourceSettings | ResponseError>> {
   const found = new Map<string, SourceSettings | ResponseError>();
   for (let from = 0; from < names.length; from += TOPICS_PER_REQUEST) {
@@ -81,7 +79,7 @@ export async function describeSettings(
       found.set(
         resourceName,
         errorCode === ErrorCode.NONE
-          ? sourceSettingsOf(configs, limits)
+          ? sourceSettingsOf(configs)
           : new ResponseError(errorCode, `Settings of topic ${resourceName}`, errorMessage || null),
       );
     }

@@ -336,17 +336,10 @@ export class Appends {
     });
   }
 
-  /** Reports a batch that retention may delete at once. */
-  noteAge(timestamp: number, nowMs: number, config: TopicConfig, request: AppendRequest): void {
-    const { cleanupPolicies, retentionMs } = config;
-    if (timestamp >= 0 && retentionMs >= 0 && nowMs - timestamp > retentionMs && cleanupPolicies.delete)
-      this.#context.onExpiredBatch?.(this.#side, timestamp, request.client?.header.clientId ?? null);
-  }
-
   #appendValidated(
     request: AppendRequest,
     result: BatchResult,
-    config: TopicConfig,
+    { cleanupPolicies, retentionMs }: TopicConfig,
     nowMs: number,
     listener: AppendListener,
     comparisons: Comparisons,
@@ -354,7 +347,14 @@ export class Appends {
     if (result.errorCode === 0) {
       if (this.#mustWait(request))
         return this.#waitForRoom(request, isExpanded(result.batch, request) ? null : result, listener);
-      this.noteAge(result.maxTimestamp, nowMs, config, request);
+      const { maxTimestamp } = result;
+      if (
+        maxTimestamp >= 0 &&
+        retentionMs >= 0 &&
+        nowMs - maxTimestamp > retentionMs &&
+        cleanupPolicies.delete
+      )
+        this.#context.onExpiredBatch?.(this.#side, maxTimestamp, request.client?.header.clientId ?? null);
       const uncompared = this.#appendValid(
         request,
         result.batch,

@@ -211,19 +211,10 @@ const clone: Step = async ({ before, next, random, site }) => {
   expect(await pyralog(`clone * --to ${path(`clone-${next}`)} -b ${site.address}`)).not.toContain('exit');
   await site.stop();
   const { settings, written } = drawConfiguration(random);
-  const lines: string[] = [];
-  const log = (entry: object): void => void lines.push(JSON.stringify(entry));
-  const home = await open(next, settings, { seed: path(`clone-${next}`), log });
-  for (const [name, { limits, own, policy }] of await settle(home.site, before.keys()))
-    if (
-      policy.includes('delete') &&
-      !(own['retention.ms'] === '-1' && before.get(name)!.own['retention.ms'] === '-1')
-    )
-      expect([name, limits[0]]).toEqual([name, (written.days ?? Infinity) * DAY_MS]);
+  const home = await open(next, settings, { seed: path(`clone-${next}`) });
   // A policy that the user writes ends its hold.
   const isTold = (topic: string): boolean =>
-    lines.some((line) => line.includes(`Records of topic ${topic} are already past`)) ||
-    (before.get(topic)!.policy === '' && written.policy?.includes('compact') === true);
+    before.get(topic)!.policy === '' && written.policy?.includes('compact') === true;
   return { ...home, isTold };
 };
 

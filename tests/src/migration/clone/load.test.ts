@@ -1,5 +1,4 @@
 import { stampCrc } from '../../../../protocol/batch';
-import { HELD_RETENTION } from '../../../../src/base/held-retention';
 import { type RunningBroker, startBroker } from '../../../../src/broker/broker';
 import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
 import { partitionKey } from '../../../../src/client/admin/offsets';
@@ -91,19 +90,7 @@ test.each([
   expect(await load(clone)).toEqual({ topics: 0, records: 0, offsets: 0 });
   expect([await partitionText(client, name), warnings]).toEqual([log, []]);
   expect(await committedOffsets(client, name)).toMatchObject([{ offset: 99 }]);
-  expect(Object.fromEntries(topicHere()!.configs)).toEqual({ 'retention.ms': HELD_RETENTION });
-});
-
-test.each<[saved: Record<string, string>, loaded: Record<string, string>]>([
-  [
-    { 'retention.ms': '1000', 'retention.bytes': '5' },
-    { 'retention.ms': HELD_RETENTION, 'retention.bytes': '5' },
-  ],
-  [{ 'retention.ms': '-1' }, { 'retention.ms': '-1' }],
-  [{ 'retention.ms': '9223372036854775807' }, { 'retention.ms': '9223372036854775807' }],
-])('a topic that was cloned with %j gets %j', async (configs, loaded) => {
-  await load('0..1 0:a', { topic: { configs } });
-  expect(Object.fromEntries(topicHere()!.configs)).toEqual(loaded);
+  expect(Object.fromEntries(topicHere()!.configs)).toEqual({ 'retention.ms': '-1', 'retention.bytes': '-1' });
 });
 
 test.each([
