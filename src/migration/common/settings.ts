@@ -12,12 +12,11 @@ import { topicKeyByName } from '../../config/topic-keys';
 
 /** A mirror relies on these being the source's, so it copies them even if they are defaults. */
 const ALWAYS_COPIED: readonly string[] = [
-  'cleanup.policy',
   'delete.retention.ms',
   'max.message.bytes',
   'message.timestamp.type',
 ];
-/** A copy has these unless the source has the default. See `sourceValue`. */
+/** A copy has these if they were written for the source's broker. */
 const LIMITS: readonly string[] = ['min.compaction.lag.ms', 'retention.bytes', 'retention.ms'];
 
 const TOPICS_PER_REQUEST = 100;
@@ -35,18 +34,30 @@ interface DescribedSetting {
   readonly synonyms?: readonly { readonly name: string }[];
 }
 
-function isCopied({ configSource, name, value }: DescribedSetting): boolean {
-  if (configSource === ConfigSource.topic || ALWAYS_COPIED.includes(name)) return true;
-  return LIMITS.includes(name) && value !== topicKeyByName.get(name)!.defaultValue;
+/** The dynamic defaults of the target, if the source was restored from its backup. */
+type Restored = ReadonlyMap<string, string> | null;
+
+function isCopied({ configSource, name, synonyms, value }: DescribedSetting, restored: Restored): boolean {
+  // The target's policy could compact the copy before its promotion.
+  if (configSource === ConfigSource.topic || name === 'cleanup.policy') return true;
+  if (!ALWAYS_COPIED.includes(name) && !LIMITS.includes(name)) return false;
+  if (value === topicKeyByName.get(name)!.defaultValue)
+    return restored === null && ALWAYS_COPIED.includes(name);
+  // The target's brokers still have what a restored broker remembers of them.
+  const origin = synonyms?.[0]?.name ?? '';
+  return restored === null || !(origin.startsWith(KEPT) || restored.has(origin));
 }
 
-export function sourceSettingsOf(described: readonly DescribedSetting[]): SourceSettings {
+export function sourceSettingsOf(
+  described: readonly DescribedSetting[],
+  restored: Restored = null,
+): SourceSettings {
   const copied = new Map<string, string>();
   const skipped: string[] = [];
   for (const setting of described) {
     const { name, synonyms, value } = setting;
     if (synonyms?.[0]?.name === KEPT + name && name in HOLDS) copied.set(name, HOLDS[name]!);
-    if (value === null || copied.has(name) || !isCopied(setting)) continue;
+    if (value === null || copied.has(name) || !isCopied(setting, restored)) continue;
     if (mirrorTopicKeys.some((key) => key.name === name)) continue;
     // The copy may be served with any `as.version`.
     const key = removedKeys.has(name) ? undefined : topicKeyByName.get(name);
@@ -65,6 +76,7 @@ export const isCompacted = (settings: ReadonlyMap<string, string>): boolean =>
 export async function describeSettings(
   source: Cluster,
   names: readonly string[],
+  restored: Restored = null,
 ): Promise<ReadonlyMap<string, SourceSettings | ResponseError>> {
   const found = new Map<string, SourceSettings | ResponseError>();
   for (let from = 0; from < names.length; from += TOPICS_PER_REQUEST) {
@@ -79,7 +91,7 @@ export async function describeSettings(
       found.set(
         resourceName,
         errorCode === ErrorCode.NONE
-          ? sourceSettingsOf(configs)
+          ? sourceSettingsOf(configs, restored)
           : new ResponseError(errorCode, `Settings of topic ${resourceName}`, errorMessage || null),
       );
     }

@@ -10,6 +10,7 @@ import {
   mirrorPartitionKey,
 } from '../../../config/mirror-config';
 import { sourceValue } from '../../../config/topic-config';
+import { configsOf } from '../../../metadata/image';
 import { SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { isInternalTopicName } from '../../../metadata/topic-names';
 import type {
@@ -46,7 +47,7 @@ export async function syncTopics(
   const patterns = definition.list('topics');
   const [isIncluded, isExcluded] = [matcherOf(patterns), matcherOf(definition.list('topics.exclude'))];
   const mirrored = new Set(definition.topics.map(({ name }) => name));
-  const { topics: all } = await source.describe(null);
+  const { clusterId, topics: all } = await source.describe(null);
   const topics = all.filter(
     ({ isInternal, name }) =>
       mirrored.has(name) ||
@@ -62,6 +63,7 @@ export async function syncTopics(
   const described = await describeSettings(
     source,
     topics.map(({ name }) => name),
+    clusterId === metadata.image.clusterId ? configsOf(metadata.image, ResourceType.broker, '') : null,
   );
   const plan: Plan = { created: [], grown: [], altered: [] };
   const [skippedKeys, followed] = [new Set<string>(), new Set<string>()];

@@ -2,6 +2,7 @@
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { buildBatch } from '../../../../protocol/batch';
 import { mirrorCommand } from '../../../../src/cli/commands/mirror';
+import { topicCommand } from '../../../../src/cli/commands/topic';
 import { logRanges } from '../../../../src/client/admin/offsets';
 import { createTopic, deleteTopics, describeTopicConfig } from '../../../../src/client/admin/topics';
 import { checkCluster } from '../../../../src/client/checks/check-cluster';
@@ -121,19 +122,26 @@ describe('an import', () => {
   });
 });
 
-test.each<[live: Values, own: Values, restored: string]>([
-  [{ 'log.retention.hours': '24' }, {}, '86400000 delete'],
-  [{ 'log.retention.hours': '-1', 'log.cleanup.policy': 'compact' }, {}, '-1 compact'],
-  [{ 'log.cleanup.policy': 'compact,delete' }, { 'retention.ms': '5000' }, '5000 compact,delete'],
+test.each<[live: Values, own: Values, restored: string, withoutThem: string]>([
+  [{ 'log.retention.hours': '24' }, {}, '86400000 delete', '3600000 delete'],
+  [{ 'log.retention.hours': '-1', 'log.cleanup.policy': 'compact' }, {}, '-1 compact', '3600000 compact'],
+  [
+    { 'log.cleanup.policy': 'compact,delete' },
+    { 'retention.ms': '5000' },
+    '5000 compact,delete',
+    '5000 compact,delete',
+  ],
+  [{ 'log.retention.hours': '240' }, {}, '864000000 delete', '3600000 delete'],
 ])(
-  'a topic that is restored into brokers with %j keeps %j, and gets the rest from the temporary broker',
-  async (config, own, restored) => {
+  'a topic that is restored into brokers with %j keeps %j and its policy, and inherits the rest',
+  async (config, own, restored, later) => {
     const live = await start('live', { config });
     await create(live, 't', own);
     await run(`backup @backup -b ${live.address}`);
     await deleteTopics(live.cluster, ['t']);
     await run('restore @backup @spare --nodes 1');
-    const spare = await start('spare', { config });
+    const policy = config['log.cleanup.policy'] ?? 'delete';
+    const spare = await start('spare', { config: { 'log.cleanup.policy': policy } });
     const mirror = (line: string) => runCommand(mirrorCommand, `${line} -b ${live.address}`.split(' '));
     await mirror(`start back --source ${spare.address} --topics t`);
     await waitUntil('the topic exists', () =>
@@ -142,8 +150,17 @@ test.each<[live: Values, own: Values, restored: string]>([
         () => false,
       ),
     );
-    await mirror('promote back');
+    const needed = Array.from((await mirror('status back')).matchAll(/--set ([\w.]+)=(\S*)/g));
+    const topic = (line: string) => runCommand(topicCommand, `${line} -b ${live.address}`.split(' '));
+    for (const [setting] of needed) await topic(`alter t ${setting}`);
+    expect(await mirror('promote back')).toContain('Mirror back is promoted');
+    for (const [, key] of needed) await topic(`alter t --delete ${key}`);
+    expect(await topic('describe t')).not.toMatch(/max\.message\.bytes|message\.timestamp\.type/);
     expect(await settingsOf(live)).toBe(restored);
+    await live.stop();
+    expect(await settingsAfter('live', { 'log.retention.hours': '1', 'log.cleanup.policy': 'delete' })).toBe(
+      later,
+    );
   },
   60_000,
 );
