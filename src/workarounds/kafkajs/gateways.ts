@@ -14,7 +14,7 @@ const hasRoomCall = peerCall({
   response: json<boolean>(),
 });
 
-/** The checksum of a client id that has been given a gateway, or its negation once that client has shown itself to be KafkaJS. */
+/** The checksum of a client id that has been given a gateway, or that number plus the offset of a use that it has shown. */
 const clientNotice = peerNotice({ name: 'gateway.client', body: json<number>() });
 
 export const DIRECT_CLIENT_IDS = 'kafkajs.direct.client.ids';
@@ -24,6 +24,9 @@ export function isListed({ broker, header }: RequestContext): boolean {
   const ids = broker.config.value(DIRECT_CLIENT_IDS);
   return Boolean(ids) && listElements(ids!).some((id) => id === '*' || id === header.clientId);
 }
+
+/** Metadata requests do not tell KafkaJS from Java 2.0, but its writes and fetches do. */
+const USE_OFFSETS = { kafkaJs: 2 ** 32, acks0: 2 ** 33 };
 
 const CLIENTS_MAX = 10_000;
 const checksumOf = ({ header }: RequestContext): number => crc32c(Buffer.from(header.clientId ?? ''));
@@ -75,14 +78,14 @@ export class Gateways {
     return this.#clients.size > 0 && this.#clients.has(checksumOf(context));
   }
 
-  /** Metadata requests do not tell KafkaJS from Java 2.0, but its writes and fetches at any broker do. */
-  knowsAsKafkaJs(context: RequestContext): boolean {
-    return this.#clients.has(-checksumOf(context) - 1);
+  /** Whether any broker has seen this use of the client id. */
+  hasShown(context: RequestContext, use: keyof typeof USE_OFFSETS): boolean {
+    return this.#clients.has(checksumOf(context) + USE_OFFSETS[use]);
   }
 
-  noteKafkaJs(context: RequestContext): void {
+  noteUse(context: RequestContext, use: keyof typeof USE_OFFSETS): void {
     const brokers = this.#otherBrokers(context);
-    if (!this.knowsAsKafkaJs(context)) this.#announce(-checksumOf(context) - 1, brokers);
+    if (!this.hasShown(context, use)) this.#announce(checksumOf(context) + USE_OFFSETS[use], brokers);
   }
 
   #announce(checksum: number, brokers: readonly Answers[]): void {

@@ -140,7 +140,8 @@ export class KafkaJsWorkaround implements Workaround {
     if ((request.topics === null && !request.allowAutoTopicCreation) || isListed(context)) return handled;
     const { gateways } = this.#cluster!;
     const response = Promise.all([withPromise(handled).response, gateways.refresh(context)]).then(
-      ([reply]) => (reply === null || reply === 'close' ? reply : withGateway(reply, gateways, context)),
+      ([reply]) =>
+        reply === null || reply === 'close' ? reply : withGateway(request, reply, gateways, context),
     );
     return { ...handled, response };
   };
@@ -168,8 +169,7 @@ export class KafkaJsWorkaround implements Workaround {
       // KafkaJS has confused two brokers and left out all records. It would take a response for success.
       if (request.topicData.length === 0) return { response: 'close' };
       if (isListed(context)) noteListedProducer(context);
-      // With acks 0, only Metadata can tell the application that a partition has no leader.
-      else if (request.acks !== 0) this.#cluster?.gateways.noteKafkaJs(context);
+      else this.#cluster?.gateways.noteUse(context, request.acks === 0 ? 'acks0' : 'kafkaJs');
     }
     // Only for such batches has the guard checked the transactional id.
     if (request.transactionalId === null || transactionalBatches(request) === null) return store();
@@ -218,7 +218,7 @@ export class KafkaJsWorkaround implements Workaround {
       return inner.handle(declines ? { ...request, sessionEpoch: -1 } : request, context);
     }
     const isKafkaJs = header.apiVersion === KafkaJsVersion.fetch;
-    if (isKafkaJs) gateways.noteKafkaJs(context);
+    if (isKafkaJs) gateways.noteUse(context, 'kafkaJs');
     // A consumer with a rack also reads from brokers that were never its gateway.
     const mayChange = isKafkaJs && request.rackId === '';
     const isFormerGateway = (ids: readonly number[]): boolean => mayChange && gateways.isFormer(context, ids);
@@ -281,12 +281,22 @@ function noteListedProducer({ broker, connection, header }: RequestContext): voi
   });
 }
 
-function withGateway(response: Metadata, gateways: Gateways, context: RequestContext): Metadata {
+function withGateway(
+  request: MetadataRequest,
+  response: Metadata,
+  gateways: Gateways,
+  context: RequestContext,
+): Metadata {
   const listedIds = response.brokers.map(({ nodeId }) => nodeId);
   const gatewayId = gateways.choose(context, listedIds);
   if (gatewayId === null) return response;
   // KafkaJS rejects all its metadata if one partition lacks a leader, and would never learn of another gateway. Java avoids such partitions.
-  const hidesOutages = gateways.knowsAsKafkaJs(context) && !context.broker.fitness.isOutdated;
+  // Only this error tells a producer with acks 0 of an outage, or the admin client, which creates no topics automatically.
+  const hidesOutages =
+    request.allowAutoTopicCreation &&
+    gateways.hasShown(context, 'kafkaJs') &&
+    !gateways.hasShown(context, 'acks0') &&
+    !context.broker.fitness.isOutdated;
   const topics = response.topics.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((one) =>

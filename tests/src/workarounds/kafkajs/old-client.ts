@@ -78,6 +78,7 @@ export function fetched({ responses }: FetchResponse, count = 0): string[] {
 export class OldClient {
   readonly #awaited: (() => Promise<ProduceResponse>)[] = [];
   #responseCount = 0;
+  isAdmin = false;
 
   private constructor(
     readonly cluster: MovingCluster,
@@ -145,7 +146,7 @@ export class OldClient {
   }
 
   async leaderIds(version = 6, topics: { name: string }[] | null = [{ name: 't' }]): Promise<number[]> {
-    const body = { topics, allowAutoTopicCreation: false };
+    const body = { topics, allowAutoTopicCreation: topics !== null && !this.isAdmin };
     const response = await this.begin(MetadataRequest, MetadataResponse, version, body)();
     return response.topics.find(({ name }) => name === 't')!.partitions.map(({ leaderId }) => leaderId);
   }

@@ -130,7 +130,7 @@ test.each([
   ['KafkaJS, which has read,', (client: OldClient) => client.beginFetch([0], { maxWaitMs: 0 })(), true],
   [
     'KafkaJS with acks 0',
-    async (client: OldClient) => [client.send('a', { acks: 0 }), await client.cluster.pass(50)],
+    async (client: OldClient) => [client.send('a', { acks: 0 }), await client.write('b')],
     false,
   ],
   ['Java 2.0', (client: OldClient) => client.beginFetch([0], { maxWaitMs: 0 }, 8)(), false],
@@ -150,6 +150,8 @@ test.each([
     refreshing.client.clientId = client.client.clientId;
     const [gatewayId, other] = await refreshing.leaderIds();
     expect([gatewayId! > 0, other]).toEqual([true, isHidden ? gatewayId : -1]);
+    refreshing.isAdmin = true;
+    expect(await refreshing.leaderIds()).toEqual([gatewayId, -1]);
   },
 );
 
