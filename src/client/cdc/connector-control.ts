@@ -92,20 +92,15 @@ async function refuseSharedResource(
 ): Promise<void> {
   const wanted = resourceOf(settings, 'RUNNING');
   if (wanted === null || wanted.id === resourceOf(stored, 'RUNNING')?.id) return;
-  type Expanded = { readonly info?: { readonly config?: StoredSettings }; readonly status?: Status };
-  const all = await requestConnect<Record<string, Expanded>>(
-    connect,
-    'GET',
-    '/connectors?expand=info&expand=status',
-  );
-  for (const [name, { info, status } = {}] of Object.entries(all ?? {}))
-    if (
-      name !== settings.name &&
-      resourceOf(info?.config ?? null, status?.connector?.state ?? '')?.id === wanted.id
-    )
+  type Expanded = { readonly info?: { readonly config?: StoredSettings } };
+  const all = await requestConnect<Record<string, Expanded>>(connect, 'GET', '/connectors?expand=info');
+  for (const [name, { info } = {}] of Object.entries(all ?? {})) {
+    const takesIt = (state = 'RUNNING'): boolean => resourceOf(info?.config ?? null, state)?.id === wanted.id;
+    if (name !== settings.name && takesIt() && takesIt((await statusOf(connect, name))?.connector?.state))
       throw invalid(
         `${wanted.key}: connector ${visibleName(name)} has the same one on that server. Give each connector its own. If this one replaces the other, delete that first.`,
       );
+  }
 }
 
 export function nameIn(settings: StoredSettings): string {

@@ -82,7 +82,7 @@ export function describeWorkers(cluster: Cluster, group: string): Promise<Worker
 }
 
 /** null if a broker does not respond, so that the list may be incomplete. */
-async function listWorkers(cluster: Cluster): Promise<Worker[] | null> {
+export async function listWorkers(cluster: Cluster): Promise<Worker[] | null> {
   try {
     const workers: Worker[] = [];
     for (const { group, protocol } of await listGroups(cluster, STATES_WITH_MEMBERS))

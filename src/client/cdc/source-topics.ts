@@ -2,7 +2,7 @@
 import { visibleName } from '../../text/printable';
 import type { Cluster } from '../cluster';
 import { writesChangesTo } from './connector-topics';
-import { type ConnectOptions, readConnect } from './connectors';
+import { type ConnectOptions, listWorkers, readConnect } from './connectors';
 
 /** Why these topics should not be deleted; null if no connector that the client can see writes to them. */
 export async function deletionRefusalOf(
@@ -10,6 +10,9 @@ export async function deletionRefusalOf(
   topics: readonly string[],
   options: ConnectOptions,
 ): Promise<string | null> {
+  await options.beforeListing?.();
+  // Without a worker no connector runs, and no topic needs to be read to find out whether it is one of Connect's.
+  if (!(await listWorkers(cluster))?.length) return null;
   for (const connector of (await readConnect(cluster, options)).connectors) {
     if (connector.kind !== 'source' || !['RUNNING', 'PAUSED'].includes(connector.state)) continue;
     const topic = topics.find((one) => connector.topics.includes(one) && writesChangesTo(connector, one));

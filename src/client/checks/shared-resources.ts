@@ -15,7 +15,7 @@ const FINDINGS = {
     code: 'duplicate-slot',
     effect: 'Only one of them can read that replication slot, and it discards the changes of the other.',
     remedy:
-      'Stop the newer of the two first. In its file, set slot.name to a name that no other connector has, and apply it with pyralog connector apply. Either connector may have missed changes, so then take a new snapshot of each into new topics, as docs/operate/cdc-restore.md describes.',
+      'Stop the newer of the two first. In its file, set slot.name to a name that no other connector has, and apply it with pyralog connector apply. Either connector may have missed changes, so then take a new snapshot of each into new topics, as docs/operate/cdc-restore.md describes. A connector that reads an outbox must take no snapshot, and its missed events are lost.',
   },
 } as const;
 

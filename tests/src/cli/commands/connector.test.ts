@@ -120,9 +120,8 @@ test('apply refuses the slot of another connector, unless this one has it alread
     writeFileSync(file, JSON.stringify({ ...config, ...own }));
     return run('apply', file, '--name', 'shop');
   };
-  responses['GET /connectors?expand=info&expand=status'] = {
-    crm: { info: { config }, status: status('STOPPED') },
-  };
+  responses['GET /connectors?expand=info'] = { crm: { info: { config } } };
+  responses['GET /connectors/crm/status'] = status('STOPPED');
   for (const stored of [404, { ...config, 'slot.name': 'shop' }]) {
     responses[CONFIG] = stored;
     expect(await apply({})).toContain('slot.name: connector crm has the same one');

@@ -165,7 +165,8 @@ test.each([
 ])('the deletion of topic %s beside a source that is %s is refused: %s', async (topic, state, isRefused) => {
   await startSource(POSTGRES, ['shop.db.Stock', HEARTBEAT]);
   await create('other');
-  await put('status', 'status-connector-c', { state, worker_id: 'w' });
+  await run('worker', 'connect', 'http://w:8083/');
+  await put('status', 'status-connector-c', { state, worker_id: 'w:8083' });
   const deletion = calls['topic/delete'](new Input({ topic }), simulated.contextOf()).then(
     () => 'deleted',
     String,
