@@ -51,6 +51,7 @@ export class OtherClusterError extends Error {
 type Listener = Partial<PeerListener>;
 
 const FOUNDING_NODES = 'cluster.founding.nodes';
+const FOUNDING_NODE = 'cluster.founding.node.id';
 const INITIAL_ID = 'initial.cluster.id';
 
 /** Interval of the log lines while waiting for other brokers. */
@@ -203,6 +204,7 @@ export class BrokerCluster {
             ? { nodeIds: founderIds, count: founderIds.length }
             : { nodeIds: null, count: cluster.bootstrapServers.length },
         foundingNodes: config.int(FOUNDING_NODES),
+        awaitedId: config.int(FOUNDING_NODE) < 0 ? null : config.int(FOUNDING_NODE),
         wantedClusterId: configured ?? config.value(INITIAL_ID),
         joined,
         keep: ({ kind, clusterId, voters }, kept) => {
@@ -316,6 +318,12 @@ export class BrokerCluster {
       if (this.#silentServer !== null) {
         logger.warn(
           `Waiting for the node at ${this.#silentServer} (controller.quorum.bootstrap.servers). If that address is this node's own, set initial.controllers=standalone`,
+        );
+        return this.#wait();
+      }
+      if (this.#forming!.isAwaiting) {
+        logger.warn(
+          `This node founds no cluster without node ${config.int(FOUNDING_NODE)} (${FOUNDING_NODE})`,
         );
         return this.#wait();
       }

@@ -26,6 +26,8 @@ export interface FormingOptions {
   readonly expected: ExpectedVoters;
   /** See `formationStep`. */
   readonly foundingNodes?: number;
+  /** No cluster is founded without contact with this node. */
+  readonly awaitedId?: number | null;
   /** From `cluster.id` or `initial.cluster.id`; null: any. */
   readonly wantedClusterId?: string | null;
   /** No cluster is founded before `endDelay`. */
@@ -102,6 +104,11 @@ export class Forming {
     return [...this.#others.values()];
   }
 
+  get isAwaiting(): boolean {
+    const { awaitedId = null } = this.#options;
+    return awaitedId !== null && awaitedId !== this.#own.nodeId && !this.#others.has(awaitedId);
+  }
+
   /** See `contradictionOf`. */
   get contradiction(): string | null {
     return contradictionOf(this.#own, this.#others.values());
@@ -130,7 +137,8 @@ export class Forming {
 
   #decide(): void {
     if (this.#isDecided) return;
-    const { expected, foundingNodes } = this.#options;
+    const { expected } = this.#options;
+    const foundingNodes = this.isAwaiting ? 0 : this.#options.foundingNodes;
     const step = formationStep(this.#own, this.others, expected, this.#isDelayed ? 0 : foundingNodes);
     if (step.kind === 'wait') {
       this.#see(step.voters);

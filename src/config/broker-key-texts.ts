@@ -39,6 +39,7 @@ cluster.balance Whether the controller moves replicas and leaders automatically,
 cluster.balance.interval.ms Interval at which the controller looks for replicas to move.
 cluster.balance.moves Maximum number of partitions that the controller moves at a time.
 cluster.drained.brokers Ids of brokers whose replicas the controller moves to the others.
+cluster.founding.node.id Id of a node that must be in contact before this one creates a new cluster, although it is no voter. -1 means none.
 cluster.founding.nodes How many nodes with empty data directories must be in contact before they create a new cluster. All voters must be among them. With 0, a node only joins an existing cluster. The setting has no effect on a single broker without a quorum.
 cluster.heartbeat.interval.ms Interval between heartbeats on the links between brokers.
 cluster.id Cluster id of a new data directory. An existing directory must have the same id.

@@ -25,6 +25,7 @@ export const ownKeys = [
   ['cluster.id', 'STRING', null, nonEmpty, 'read-only'],
   // Unlike cluster.id, it can be added to a cluster whose id is unknown.
   ['initial.cluster.id', 'STRING', null, nonEmpty, 'read-only'],
+  ['cluster.founding.node.id', 'INT', '-1', atLeast(-1), 'read-only'],
   ['cluster.founding.nodes', 'INT', '1', atLeast(0), 'read-only'],
   ['cluster.third.voter.enable', 'BOOLEAN', 'false', any, 'read-only'],
   // The Kafka release whose API versions and features are offered to clients. null: the newest.

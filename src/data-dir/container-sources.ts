@@ -39,7 +39,7 @@ function findHost(names: readonly string[], timeoutMs: number): string | null {
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
     for (const name of names) {
-      const { error, status } = spawnSync('getent', ['ahosts', name], {
+      const { error, status } = spawnSync('getent', ['ahostsv4', name], {
         stdio: 'ignore',
         timeout: LOOKUP_MS_MAX,
       });

@@ -125,6 +125,7 @@ export function readEnvironment(
       ...ofTopics,
       ...aboutSettings.map((line) => named(line)),
     ],
+    problems: [...image.problems, ...cluster.problems.map((line) => named(line))],
   };
 }
 

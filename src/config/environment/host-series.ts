@@ -3,6 +3,8 @@
 export interface HostSeries {
   /** The number in this broker's own name. */
   readonly own: number;
+  /** The name ends in a small number that the operator has chosen, unlike `ip-10-0-0-7`, `laptop-4755` or the random name of a pod. */
+  readonly countsBrokers: boolean;
   nameOf(number: number): string;
 }
 
@@ -35,11 +37,12 @@ export function seriesWithPlainFirst(
         .flatMap((name) => ['', '-', '_'].map((separator) => `${name}${separator}2`)),
     );
   if (second === null || plainOf(second) === second) return null;
-  const { nameOf } = seriesOf(second)!;
+  const { countsBrokers, nameOf } = seriesOf(second)!;
   // The plain name may also be an alias of all brokers, so the numbered one gets its time first.
   if (series !== null && (find([nameOf(1)]) !== null || find([plainOf(second)]) === null)) return null;
   return {
     own: series?.own ?? 1,
+    countsBrokers,
     nameOf: (number) => (number === 1 ? plainOf(second) : nameOf(number)),
   };
 }
@@ -52,6 +55,10 @@ export const spellsAddress = (name: string): boolean => /(?:\d+[-.]){3}\d/.test(
 /** Kubernetes ends the names of most pods with five random characters, among which are no vowels. */
 export const mayBePod = (name: string): boolean => /-[b-df-hj-np-tv-z24-9]{5}$/.test(name);
 
+/** The names that Kubernetes gives to the pods of a deployment, and Windows to a machine. */
+const GENERATED = /-[b-df-hj-np-tv-z24-9]{8,10}-\w{5}(?:\.|$)|^(?:desktop|laptop|win)-\w{7,}/i;
+const BROKERS_MAX = 20;
+
 function seriesOf(name: string): HostSeries | null {
   // A container without a host name gets the start of its id.
   if (/^[\da-f]{12}$/.test(name)) return null;
@@ -61,6 +68,7 @@ function seriesOf(name: string): HostSeries | null {
   const width = digits.startsWith('0') ? digits.length : 1;
   return {
     own: Number(digits),
+    countsBrokers: !spellsAddress(name) && !GENERATED.test(name) && Number(digits) % 100 <= BROKERS_MAX,
     nameOf: (number) => `${stem}${String(number).padStart(width, '0')}${domain}`,
   };
 }

@@ -3,8 +3,9 @@
  *
  * Without a voter list each broker would found its own cluster, and clients would find only part of their records on
  * each. Host names usually differ only in a number, so the list can be derived. Every derived list includes the
- * broker with number 1, and a cluster is founded only when all voters agree on the list. If a broker takes itself for
- * the only one, its claim in ZooKeeper (`cluster-claim.ts`) keeps others from founding a second cluster.
+ * broker with number 1, a cluster is founded only when all voters agree on the list, and no other number starts alone. So
+ * a wrong guess makes brokers wait, and log for whom, but it founds no second cluster. The claim of `cluster-claim.ts` cannot
+ * replace these rules, because many files have no ZooKeeper that responds.
  */
 import { decodeIdentity, decodeJoinedCluster } from '../../../storage';
 import type { BrokerConfig } from '../broker-config';
@@ -18,21 +19,38 @@ import { nodeIdIn } from './single-image-variables';
 import type { ContainerSources, ImageSettings } from './variables';
 
 const THIRD_VOTER = 'cluster.third.voter.enable';
+const FOUNDING_NODES = 'cluster.founding.nodes';
+const FOUNDING_NODE = 'cluster.founding.node.id';
 const VOTERS_MAX = 3;
-/** A name that ends in a higher number, such as `laptop-4755`, hardly counts brokers. */
-const BROKERS_MAX = 20;
+/** If this many names resolve, a wildcard in the DNS matches any name. */
+const RUNNING_MAX = 9;
 
 /** Clusters whose host names end in the ids have always used 9093, which a rolling upgrade must not change. */
-const ORIGINAL_PORT = 9093;
-const SPARE_PORT = 9643;
+const ports = { original: 9093, unused: 9643 } as const;
 
-/** How long to wait for a name that may exist, and for one that must. */
+/** How long to wait for a name that may exist, and for one that must. That only chooses among lists of several voters. */
 const waitMs = { optional: 5_000, required: 20_000 } as const;
 
-/** The settings are the voters, and the node id if ZooKeeper would have assigned it. */
-export type OtherBrokers = Pick<ImageSettings, 'settings' | 'warnings'>;
+export interface OtherBrokers {
+  /** The voters, and the node id if ZooKeeper would have assigned it. */
+  readonly settings: ReadonlyMap<string, string>;
+  readonly warnings: readonly string[];
+  /** The reason why this broker cannot start, followed by the lines to set. */
+  readonly problems: readonly string[];
+}
 
-const alone: OtherBrokers = { settings: new Map(), warnings: [] };
+const alone: OtherBrokers = { settings: new Map(), warnings: [], problems: [] };
+
+interface Broker {
+  readonly series: HostSeries;
+  /** null: ZooKeeper would have assigned it. */
+  readonly id: number | null;
+  /** The highest replication factor. */
+  readonly count: number;
+  /** Whether the settings show that it is one of several. */
+  readonly isOfSeveral: boolean;
+  readonly history: History;
+}
 
 /** What the data directory was used for: nothing, a single broker, or a cluster with these first voters. */
 type History = 'new' | 'single' | readonly number[];
@@ -64,29 +82,77 @@ export function otherBrokers(
   // The port for other brokers is open on all interfaces, and must not expose a listener for local clients.
   const isLocal = sign === null && bound.some((host) => /^(?:localhost|127\..*)$/.test(host));
   const history = historyOf(sources, directory);
+  const running =
+    series !== null && history === 'new' && series.own % 100 === 1 && (id ?? series.own) > 0
+      ? runningWithZero(series, zookeeper, sources)
+      : [];
+  const isOfSeveral = sign !== null || running.length > 0;
   const isApart = series === null || isLocal || (count === 1 && hasOwnZookeeper(zookeeper, series));
-  const numbers = isApart ? null : votersOf(series, { id, count, sign, history }, sources);
-  // With a sign of several brokers, `missingQuorum` then stops the start.
-  if (series === null || numbers === null) return alone;
-  const offset = (id ?? series.own) - series.own;
-  const port = offset === 0 && count > 1 ? ORIGINAL_PORT : SPARE_PORT;
-  const mayBeAlone = sign === null && series.own === 1 && count === 1;
-  if (mayBeAlone && lacksProtocolForBrokers(settings)) {
-    const warning = `If brokers such as ${series.nameOf(2)} are to join this one, set inter.broker.listener.name on each.`;
-    // It remains a voter, so that its directory suits a cluster.
-    return { settings: new Map([[VOTERS, `${id ?? 1}@localhost:${port}`]]), warnings: [warning] };
+  const numbers = isApart ? null : votersOf({ series, id, count, isOfSeveral, history }, sources);
+  const byName = `Host name ${series?.nameOf(series.own)}`;
+  if (series === null || numbers === null) {
+    const isLater = !isApart && history === 'new' && series.own % 100 > 1 && isCounted(series, id);
+    if (sign === null && !isLater) return alone;
+    return refusal(sign ?? byName, `${idKey}=${id ?? 1}`, id ?? 1, count, series);
   }
+  const offset = (id ?? series.own) - series.own;
+  const port = offset === 0 && count > 1 ? ports.original : ports.unused;
+  const mayBeAlone = sign === null && series.own === 1 && count === 1;
+  const guard =
+    running.length > 0 && numbers.length === 1 && !settings.has(FOUNDING_NODES)
+      ? foundingWith(running, id, series, port)
+      : alone;
+  if (mayBeAlone && lacksProtocolForBrokers(settings))
+    return {
+      ...alone,
+      // It remains a voter, so that its directory suits a cluster.
+      settings: new Map([[VOTERS, `${id ?? 1}@localhost:${port}`], ...guard.settings]),
+      warnings: [
+        `If brokers such as ${series.nameOf(2)} are to join this one, set inter.broker.listener.name on each.`,
+        ...guard.warnings,
+      ],
+    };
   const voters = numbers.map((number) => `${number + offset}@${series.nameOf(number)}:${port}`).join();
   // The data directory keeps an id that was derived from the host name.
   const keptId = id === null && series.own !== 1 ? ` Then also set ${idKey}=${series.own}.` : '';
   const message = mayBeAlone
     ? `Brokers such as ${series.nameOf(2)} join this one, as if each had ${VOTERS}=${voters}.`
-    : `${sign ?? `Host name ${series.nameOf(series.own)}`}: this is one of several brokers. They find each other without ZooKeeper, as if each had ${VOTERS}=${voters}. ${SINGLE_WITHOUT_ZOOKEEPER}${keptId}`;
+    : `${sign ?? byName}: this is one of several brokers. They find each other without ZooKeeper, as if each had ${VOTERS}=${voters}. ${SINGLE_WITHOUT_ZOOKEEPER}${keptId}`;
   const derived = new Map([[VOTERS, voters]]);
   if (id === null) derived.set(idKey, String(series.own));
   // A replication factor of 2 does not show whether there is a third broker.
   if (numbers.length === 2 && !settings.has(THIRD_VOTER)) derived.set(THIRD_VOTER, 'true');
-  return { settings: derived, warnings: [message, ...portConflict(settings, port)] };
+  return {
+    settings: new Map([...derived, ...guard.settings]),
+    warnings: [message, ...portConflict(settings, port), ...guard.warnings],
+    problems: [],
+  };
+}
+
+/** Makes broker 1 wait for broker 0, which is the first of `running` and may have started alone. */
+function foundingWith(
+  running: readonly string[],
+  id: number | null,
+  { own }: HostSeries,
+  port: number,
+): OtherBrokers {
+  const zeroId = (id ?? own) - 1;
+  // Without an id, a single broker has stored the id 1. Any other voter would found a second cluster.
+  const joining =
+    id === null
+      ? `1@${running[0]}:${port} on each broker, and give each of the others an empty data directory and a broker.id above 1`
+      : `${zeroId}@${running[0]}:${port} on each broker`;
+  return {
+    ...alone,
+    // The count alone would let a broker that starts later stand in for broker 0.
+    settings: new Map([
+      [FOUNDING_NODES, String(running.length + 1)],
+      [FOUNDING_NODE, String(zeroId)],
+    ]),
+    warnings: [
+      `This broker founds a cluster only together with ${running.join(', ')}. If ${running[0]} has started alone, set ${VOTERS}=${joining}. If it does not exist or belongs to another cluster, set ${FOUNDING_NODES}=1.`,
+    ],
+  };
 }
 
 /** A broker with TLS or SASL must not open a plaintext port merely because others might join it. */
@@ -105,26 +171,26 @@ export function expectedId({ settings, variableOf }: ImageSettings): number | nu
   return hostSeriesOf(hosts, null)?.own ?? null;
 }
 
-/** The numbers in the host names of the voters; null if they cannot be derived. `count` is the highest replication factor. */
-function votersOf(
-  { nameOf, own }: HostSeries,
-  { count, history, id, sign }: { count: number; history: History; id: number | null; sign: string | null },
-  { findHost }: ContainerSources,
-): readonly number[] | null {
+/** Whether the name is that of one of several brokers, whichever others run. The id 1 on `server7` is a single broker's. */
+const isCounted = ({ countsBrokers, own }: HostSeries, id: number | null): boolean =>
+  countsBrokers && (id === null || id > 1 || Math.abs(own - id) <= 1);
+
+/** The numbers in the host names of the voters; null if they cannot be derived. */
+function votersOf(broker: Broker, { findHost }: ContainerSources): readonly number[] | null {
+  const { count, history, id, isOfSeveral, series } = broker;
+  const { nameOf, own } = series;
   // Brokers may also be numbered 101, 102, 103.
   const one = own - (own % 100) + 1;
   const offset = (id ?? own) - own;
   // Without an id, a single broker has stored the id 1.
   if (one + offset < 0 || (id === null && own !== 1 && history === 'single')) return null;
-  const hasCompany = (other: number): boolean => {
-    if (history !== 'new') return history !== 'single';
-    if (spellsAddress(nameOf(own))) return false;
-    if (own % 100 > BROKERS_MAX) return findHost([nameOf(other)], 0) !== null;
-    return sign !== null || findHost([nameOf(other)], waitMs.optional) !== null;
-  };
+  const hasCompany = (other: number): boolean =>
+    history === 'new'
+      ? isCounted(series, id) || (!spellsAddress(nameOf(own)) && findHost([nameOf(other)], 0) !== null)
+      : history !== 'single';
   // Nothing tells the first broker whether others exist, so it is the only voter.
   if (count === 1) return offset % 100 === 0 && (own === one || hasCompany(one)) ? [one] : null;
-  if (sign === null && !hasCompany(own === one ? one + 1 : one)) return null;
+  if (!isOfSeveral && !hasCompany(own === one ? one + 1 : one)) return null;
   const size = Math.min(count, VOTERS_MAX);
   const from = (first: number): readonly number[] => Array.from({ length: size }, (_, at) => first + at);
   const [zero, last] = [one - 1, one + size - 1];
@@ -136,11 +202,39 @@ function votersOf(
   return from(findHost([nameOf(last), nameOf(zero)], waitMs.required) === nameOf(zero) ? zero : one);
 }
 
+/**
+ * The other running brokers, if the names begin at 0. Broker 0 may have data from a time when it was alone, and
+ * it starts alone if ZooKeeper has its number. Then broker 1 must not found a second cluster.
+ */
+function runningWithZero(
+  { nameOf, own }: HostSeries,
+  zookeeper: string,
+  { findHost }: ContainerSources,
+): readonly string[] {
+  const isRunning = (number: number): boolean => findHost([nameOf(number)], 0) !== null;
+  const hasZero = namesNumber(zookeeper, own - 1) || isRunning(own - 1);
+  if (!hasZero || (namesNumber(zookeeper, own) && !isOnlyZookeeper(zookeeper, own, findHost))) return [];
+  const names = [nameOf(own - 1)];
+  for (let number = own + 1; names.length < RUNNING_MAX && isRunning(number); number++)
+    names.push(nameOf(number));
+  return names.length < RUNNING_MAX ? names : [];
+}
+
+/** Whether `zookeeper1` runs without a `zookeeper0`, so that broker 0 has no ZooKeeper of its own. */
+function isOnlyZookeeper(zookeeper: string, own: number, findHost: ContainerSources['findHost']): boolean {
+  const series = zookeeper.includes('/') ? null : hostSeriesOf([zookeeper.replace(/:\d+$/, '')], null);
+  return series !== null && findHost([series.nameOf(own - 1), series.nameOf(own)], 0) === series.nameOf(own);
+}
+
 /** `kafka2` with `zookeeper2` or `zookeeper/cluster2` is a second cluster, as in setups for MirrorMaker. */
 const hasOwnZookeeper = (zookeeper: string, { own }: HostSeries): boolean =>
-  own % 100 !== 1 &&
+  own % 100 !== 1 && namesNumber(zookeeper, own);
+
+const namesNumber = (zookeeper: string, number: number): boolean =>
   listElements(zookeeper).length === 1 &&
-  [...zookeeper.replace(/:\d+/, '').matchAll(/[a-z_-](\d+)/gi)].some(([, digits]) => Number(digits) === own);
+  [...zookeeper.replace(/:\d+/, '').matchAll(/[a-z_-](\d+)/gi)].some(
+    ([, digits]) => Number(digits) === number,
+  );
 
 const hostsIn = (listeners = ''): readonly string[] =>
   [...listeners.matchAll(/:\/\/([\w.-]+):/g)].map(([, host]) => host!);
@@ -170,8 +264,31 @@ function portConflict(settings: ReadonlyMap<string, string>, port: number): read
   if (name === undefined || protocolOfListener(settings, name) === protocolOfListener(settings, interBroker))
     return [];
   return [
-    `Listener ${name} uses port ${port} with another protocol than ${interBroker}. If no cluster forms, set ${VOTERS} on each broker, with a free port such as ${SPARE_PORT}.`,
+    `Listener ${name} uses port ${port} with another protocol than ${interBroker}. If no cluster forms, set ${VOTERS} on each broker, with a free port such as ${ports.unused}.`,
   ];
+}
+
+function refusal(
+  sign: string,
+  idLine: string,
+  id: number,
+  count: number,
+  series: HostSeries | null,
+): OtherBrokers {
+  const first = id % 100 === 0 ? id : id - (id % 100) + 1;
+  const voters = Array.from({ length: count > 1 ? Math.min(count, VOTERS_MAX) : VOTERS_MAX }, (_, at) => {
+    const host =
+      series === null ? `kafka${first + at}` : series.nameOf(Math.max(0, first - id + series.own) + at);
+    return `${first + at}@${host}:${ports.unused}`;
+  });
+  return {
+    ...alone,
+    problems: [
+      `${sign}: this is one of several brokers, which do not find each other through ZooKeeper. (${SINGLE_WITHOUT_ZOOKEEPER}) Set the following on each broker, using your own ids and host names:`,
+      idLine,
+      `${VOTERS}=${voters.join()}`,
+    ],
+  };
 }
 
 /** The voters with which other brokers would join a founder. */
@@ -179,5 +296,5 @@ export function votersToJoin(config: BrokerConfig): string {
   const { advertisedListeners, cluster, listeners, nodeId } = config;
   if (cluster?.voters.every(({ host }) => host !== 'localhost')) return config.value(VOTERS)!;
   const hosts = [...(advertisedListeners ?? []), ...listeners].map(({ host }) => host);
-  return `${nodeId}@${hosts.find((host) => /^(?!localhost$)[a-z][\w.-]*$/i.test(host)) ?? 'HOST'}:${SPARE_PORT}`;
+  return `${nodeId}@${hosts.find((host) => /^(?!localhost$)[a-z][\w.-]*$/i.test(host)) ?? 'HOST'}:${ports.unused}`;
 }

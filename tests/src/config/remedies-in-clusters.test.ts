@@ -11,6 +11,8 @@ import {
   ProduceRequest,
   ProduceResponse,
 } from '../../../protocol';
+import { loadBrokerConfig } from '../../../src/config/broker-config';
+import { readEnvironment } from '../../../src/config/environment/environment';
 import { ClusterWorld } from '../../support/cluster-world';
 import { textBatch } from '../../support/fixtures';
 import { jwkOf, signedJwt } from '../../support/jwt';
@@ -18,6 +20,7 @@ import { loginOf } from '../../support/link-security';
 import { MovingCluster } from '../../support/moving-cluster';
 import { problemsOf, problemText } from '../../support/problems';
 import { followed, type Lines, type Step, set, setTo } from '../../support/remedies';
+import { containerOf } from './environment/compose-brokers';
 
 const VOTERS = 'controller.quorum.voters';
 const ONE_VOTER = { [VOTERS]: '1@10.0.0.1:9093' };
@@ -266,4 +269,47 @@ test('a node that waits for an address of its own starts after the advice', asyn
   const { messages } = await restart(cluster, { 1: given });
   const lines = followed(given, messages, [/is this node's own, set (\S+)=(\S+)$/, set]);
   expect((await restart(cluster, { 1: lines })).serving).toEqual([1]);
+});
+
+describe('brokers that expect ZooKeeper', () => {
+  const variablesOf = (id: number, host = `kafka${id}`): Lines => ({
+    KAFKA_BROKER_ID: String(id),
+    KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+    KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://${host}:9092`,
+    KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '1',
+  });
+  const read = (variables: Lines) => {
+    const findHost = (names: readonly string[]) => names.find((name) => /^kafka[01]$/.test(name)) ?? null;
+    return readEnvironment({ ...containerOf(variables, {}), findHost }, null);
+  };
+  const foundingOf = (variables: Lines): Lines =>
+    Object.fromEntries([...read(variables).settings].filter(([key]) => key.startsWith('cluster.founding.')));
+
+  test('found no cluster beside a broker 0 that is alone, until they are told that it is not theirs', async () => {
+    const cluster = new ClusterWorld({ nodeIds: [1, 2], config: ONE_VOTER });
+    const given = variablesOf(1);
+    expect((await restart(cluster, { 1: foundingOf(given), 2: {} })).serving).toEqual([]);
+    const lines = followed(given, read(given).warnings, [
+      /belongs to another cluster, set (\S+)=(\S+)\.$/,
+      set,
+    ]);
+    expect((await restart(cluster, { 1: foundingOf(lines), 2: {} })).serving).toEqual([1, 2]);
+  });
+
+  test('found one with a broker 0 that joins them', async () => {
+    const cluster = new ClusterWorld({ nodeIds: [1, 2], config: ONE_VOTER });
+    const { serving } = await restart(cluster, { 1: foundingOf(variablesOf(1)), 2: { 'node.id': '0' } });
+    expect(serving).toEqual([1, 2]);
+  });
+
+  test('accept the lines that they print if they cannot derive the voters', () => {
+    const given = variablesOf(2, 'beta');
+    const printed = read(given).problems.slice(1);
+    const { problems, settings } = read({
+      ...given,
+      ...Object.fromEntries(printed.map((line) => line.split('='))),
+    });
+    const { config } = loadBrokerConfig({ file: settings, overrides: new Map() });
+    expect([problems, config?.nodeId, config?.cluster?.voters.length]).toEqual([[], 2, 3]);
+  });
 });

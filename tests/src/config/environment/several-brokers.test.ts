@@ -1,10 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { rivalOf } from '../../../../src/cli/start/cluster-claim';
-import { type BrokerConfig, loadBrokerConfig } from '../../../../src/config/broker-config';
+import { loadBrokerConfig } from '../../../../src/config/broker-config';
 import { readEnvironment } from '../../../../src/config/environment/environment';
-import { votersToJoin } from '../../../../src/config/environment/several-brokers';
 import { startInDirectory } from '../../../../src/launch/directory-broker';
 import { ClusterWorld } from '../../../support/cluster-world';
 import { lineLogger } from '../../../support/fixtures';
@@ -80,8 +78,8 @@ const NO_ID = { KAFKA_BROKER_ID: undefined };
 test.each([
   ['a replication factor of 1', NO_ID],
   ['the default factor', { ...NO_ID, KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: undefined }],
-])('without ids and with %s, no broker starts alone beside the first one', (_, more) => {
-  for (let started = 1; started < 16; started += 2) {
+])('without ids and with %s, no broker after the first starts alone, whichever have started', (_, more) => {
+  for (let started = 0; started < 16; started++) {
     const running = [1, 2, 3, 12].filter((_number, at) => started & (1 << at));
     for (const number of running) expect(votersOf(number, 1, running, '/none', more)).toMatch(/^1@kafka1:/);
   }
@@ -94,7 +92,7 @@ const ordersOf = (numbers: readonly number[]): number[][] =>
         ordersOf(numbers.filter((one) => one !== first)).map((rest) => [first, ...rest]),
       );
 
-test('brokers found at most one cluster, in whichever order they start and whichever names resolve', () => {
+test('brokers found at most one cluster, in whichever order they start and whichever have stopped again', () => {
   const styles = [0, 1].flatMap((first) =>
     [null, -1, 0, 1, 100].flatMap((idOffset) =>
       [undefined, '1', '3'].flatMap((factor) =>
@@ -129,26 +127,24 @@ test('brokers found at most one cluster, in whichever order they start and which
           const findHost = (names: readonly string[]) => names.find((name) => running.includes(name)) ?? null;
           return readEnvironment({ ...containerOf(variables, {}), findHost }, null);
         });
-        const configs = loaded.flatMap(
-          ({ settings }) => loadBrokerConfig({ file: settings, overrides: new Map() }).config ?? [],
-        );
-        const founders = configs.filter(({ cluster }) => cluster?.isVoter ?? true);
-        const claims: string[] = [];
-        const started = founders.filter((config, at) => {
-          const claim = `pyralog;;${votersToJoin(config)};1${at}`;
-          return rivalOf(claims, claim) === undefined && claims.push(claim) > 0;
+        const started = loaded
+          .filter(({ problems }) => problems.length === 0)
+          .map(({ settings }) => settings);
+        const lists = started.map((settings) => settings.get('controller.quorum.voters'));
+        // A list founds a cluster if each of its voters has that list, and enough nodes are in contact.
+        const founded = [...new Set(lists)].filter((list) => {
+          const members = started.filter((settings) => settings.get('controller.quorum.voters') === list);
+          const ids = members.map((settings) => settings.get('node.id') ?? settings.get('broker.id'));
+          return (
+            list?.split(',').every((voter) => ids.includes(voter.split('@')[0])) &&
+            members.every(
+              (settings) => Number(settings.get('cluster.founding.nodes') ?? 1) <= members.length,
+            ) &&
+            members.every((settings) => ids.includes(settings.get('cluster.founding.node.id') ?? ids[0]))
+          );
         });
-        // A list founds a cluster if each of its voters has that list.
-        const listOf = (config: BrokerConfig) => config.value('controller.quorum.voters');
-        const founded = started.filter(
-          (config) =>
-            config.cluster?.voters.every(
-              ({ nodeId }) =>
-                nodeId >= config.nodeId &&
-                started.some((one) => one.nodeId === nodeId && listOf(one) === listOf(config)),
-            ) ?? true,
-        );
-        return founded.length > 1 ? [`${JSON.stringify(style)} in the order ${order}`] : [];
+        const aloneCount = lists.filter((list) => list === undefined).length;
+        return aloneCount + founded.length > 1 ? [`${JSON.stringify(style)} in the order ${order}`] : [];
       }),
     );
   expect(splits).toEqual([]);
@@ -194,32 +190,37 @@ test.each<[string, Variables]>([
   const { problems, settings } = readEnvironment({ ...containerOf(variables, {}), findHost }, null);
   const { config } = loadBrokerConfig({ file: settings, overrides: new Map() });
   const others = config!.cluster?.voters.filter(({ nodeId }) => nodeId !== config!.nodeId) ?? [];
-  expect([problems, waitedMs, others]).toEqual([[], 0, []]);
-});
-
-test.each<[string, Variables]>([
-  ['kafka0', {}],
-  ['kafka-0', { KAFKA_BROKER_ID: '0' }],
-  ['node2', {}],
-  ['kafka1', { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper0:2181' }],
-])('a single broker on %s with %j needs no other broker', (host, more) => {
-  const { config } = loadBrokerConfig({ file: startedOn(host, [host], more).settings, overrides: new Map() });
-  expect(config!.cluster?.voters.filter(({ nodeId }) => nodeId !== config!.nodeId) ?? []).toEqual([]);
+  expect([problems, waitedMs, others, settings.get('cluster.founding.nodes')]).toEqual([
+    [],
+    0,
+    [],
+    undefined,
+  ]);
 });
 
 test.each([
-  [{ KAFKA_BROKER_ID: '0' }, 0],
+  [{ KAFKA_ZOOKEEPER_CONNECT: 'zoo1:2181' }, ['zoo1'], '0'],
+  [{ KAFKA_ZOOKEEPER_CONNECT: 'zoo1:2181' }, ['zoo0', 'zoo1'], undefined],
+  [{ KAFKA_ZOOKEEPER_CONNECT: 'zoo1:2181' }, [], undefined],
+  [{ KAFKA_ZOOKEEPER_CONNECT: 'zoo1:2181/cluster1' }, ['zoo1'], undefined],
+  [{ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka1:9092,SSL://localhost:9093' }, [], '0'],
+])('beside kafka0, broker 1 with %j and the hosts %j waits for node %s', (more, running, awaited) => {
+  const { settings } = startedOn('kafka1', ['kafka0', ...running], more);
+  expect(settings.get('cluster.founding.node.id')).toBe(awaited);
+});
+
+test.each([
+  [{ KAFKA_BROKER_ID: '1' }, 0],
   [{}, 1],
-])('the voters in the claim of a kafka0 with %j join another broker to it', async (more, firstId) => {
-  const file = startedOn('kafka0', [], more).settings;
-  expect(votersToJoin(loadBrokerConfig({ file, overrides: new Map() }).config!)).toBe(
-    `${firstId}@kafka0:9643`,
-  );
+])('with %j, the advice of broker 1 joins it to a kafka0 that started alone', async (more, firstId) => {
+  const { warnings } = startedOn('kafka1', ['kafka0'], more);
+  const [, voterId] = /started alone, set \S+=(\d+)@kafka0:9643 on each/.exec(warnings.join()) ?? [];
+  expect(Number(voterId)).toBe(firstId);
 
   const cluster = new ClusterWorld({ nodeIds: [firstId, firstId + 1] });
   const alone = await cluster.until(cluster.launch(firstId, { 'controller.quorum.voters': '' }));
   cluster.crash(firstId);
-  const config = { 'controller.quorum.voters': `${firstId}@10.0.0.${firstId}:9093` };
+  const config = { 'controller.quorum.voters': `${voterId}@10.0.0.${firstId}:9093` };
   const joining = cluster.launch(firstId + 1, config);
   await cluster.pass(5_000);
   const brokers = await cluster.until(Promise.all([cluster.launch(firstId, config), joining]));
@@ -243,6 +244,10 @@ test.each(['ip-10-0-0-7', 'ip-10-0-0-7.ec2.internal'])(
   },
 );
 
+test('without ids, broker 1 founds no cluster beside a broker 0 either', () => {
+  expect(settingsOf(1, 1, [0, 1], '/none', NO_ID).get('cluster.founding.nodes')).toBe('2');
+});
+
 test.each([
   ['broker-02.example', '1@broker-01.example:9643'],
   ['dc1-kafka2', '1@dc1-kafka1:9643'],
@@ -254,11 +259,12 @@ test.each([
   ['dc1kfk2', '1@dc1kfk1:9643'],
   ['kafka0', '1@kafka1:9643'],
   ['ip-10-0-0-7', null],
-])('a broker without an id on the host %s joins %s if that name resolves', (host, voters) => {
-  const first = voters?.replace(/^\d+@|:\d+$/g, '') ?? 'ip-10-0-0-1';
-  const votersBeside = (running: string[]) =>
-    startedOn(host, running).settings.get('controller.quorum.voters') ?? null;
-  expect([votersBeside([first]), votersBeside([])]).toEqual([voters, null]);
+  ['kafka282', null],
+  ['kafka-7d9f8c6b5-xbcd2', null],
+  ['DESKTOP-AB12CD3', null],
+])('a broker without an id on the host %s waits for %s', (host, voters) => {
+  const advertised = { ...NO_ID, KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://${host}:9092` };
+  expect(votersOf(2, 1, [], '/none', advertised)).toBe(voters);
 });
 
 test.each([
@@ -273,6 +279,16 @@ test.each([
   const file = settingsOf(1, 1, [1], '/none', { ...listeners, ...more });
   const { config, errors } = loadBrokerConfig({ file, overrides: new Map() });
   expect([errors, config?.cluster?.peerListener?.host]).toEqual([null, host]);
+});
+
+test.each([
+  [[1], undefined],
+  [[1, 2], undefined],
+  [[0, 1], '2'],
+  [[0, 1, 2], '3'],
+  [Array.from({ length: 50 }, (_, number) => number), undefined],
+])('broker 1 founds no cluster without a broker 0 that may have started alone: %j', (running, count) => {
+  expect(settingsOf(1, 1, running).get('cluster.founding.nodes')).toBe(count);
 });
 
 test.each([
@@ -299,7 +315,7 @@ test.each([
 });
 
 test.each([0, 2])(
-  'a kafka%d that has waited for a first one that never served starts alone after the advice of its warning',
+  'a kafka%d that has waited for the first one starts alone after the advice of its warning',
   async (number) => {
     const variables = {
       KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
