@@ -4,19 +4,16 @@
  */
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLoopback } from '../../base/loopback';
 import { historyOf, votersToJoin } from '../../config/environment/several-brokers';
 import { containerSources } from '../../data-dir/container-sources';
 import { storeDirectory } from '../../data-dir/location';
 import type { Logger } from '../../telemetry/logger';
 import { UsageError } from './arguments';
 import type { StartConfig } from './configs';
-import { ephemeralNode, ZookeeperError } from './zookeeper';
+import { ephemeralNode } from './zookeeper';
 
-/** `connection` is Kafka's default. A ZooKeeper needs seconds to start, and a broker does not. */
-const limitMs = { connection: 18_000, silence: 2_000, poll: 250, pause: 60_000 } as const;
+const limitMs = { silence: 2_000, poll: 250, pause: 60_000 } as const;
 
-const WAITING = 'Waiting for ZooKeeper. If there is none, remove zookeeper.connect.';
 const SPLIT = 'Another cluster has the same zookeeper.connect, so clients may miss records that it has.';
 const secondCluster = (voters: string): string =>
   `This broker would found a second cluster with the same ZooKeeper. To form one cluster, give each broker its own service, host name and broker.id, and set controller.quorum.voters=${voters} on each. That list names the brokers that run, whose ids must stay. For separate clusters, remove zookeeper.connect.`;
@@ -32,8 +29,8 @@ export function rivalOf(names: readonly string[], own: string): string | undefin
 }
 
 /**
- * Keeps the claim while the process runs, and calls `start` whenever the broker may run. Only a new broker waits. The promise rejects
- * if an earlier claim has outlived its session timeout by then, which that of a killed broker cannot.
+ * Keeps the claim while the process runs, and calls `start` whenever the broker may run. Only a new broker waits, and only for the
+ * first attempt. The promise rejects if an earlier claim has outlived its session timeout by then, which that of a killed broker cannot.
  */
 export async function claimCluster({ config, named }: StartConfig, logger: Logger, start: () => void) {
   const [list = '', ...path] = (config.settings.get('zookeeper.connect') ?? '').split('/');
@@ -50,9 +47,8 @@ export async function claimCluster({ config, named }: StartConfig, logger: Logge
     const { hostname, port } = servers[round % servers.length]!;
     const host = hostname.replace(/[[\]]/g, '');
     const socket = connect({ host, port: Number(port || 2181), timeout: limitMs.silence });
-    // A name without an address is a removed service. Loopback is the broker's own container, where no other service starts.
-    let [isAwaited, polls] = [false, 0];
-    socket.on('connectionAttempt', () => (isAwaited = !isLoopback(host))).on('timeout', socket.destroy);
+    socket.on('timeout', socket.destroy);
+    let polls = 0;
     try {
       for await (const { names, own, timeoutMs } of ephemeralNode(socket, claim + Number(isNew))) {
         const rival = rivalOf(names, own);
@@ -66,10 +62,8 @@ export async function claimCluster({ config, named }: StartConfig, logger: Logge
     } catch (error) {
       socket.destroy();
       if (error instanceof UsageError) throw error;
-      const elapsedMs = performance.now() - beganMs;
-      if (!isAwaited || error instanceof ZookeeperError || elapsedMs >= limitMs.connection) proceed();
-      if (isNew && round === 0) logger.info(named(WAITING));
-      await sleep(Math.min(limitMs.poll + elapsedMs / 8, limitMs.pause));
+      proceed();
+      await sleep(Math.min(limitMs.poll + (performance.now() - beganMs) / 8, limitMs.pause));
     }
   }
 }

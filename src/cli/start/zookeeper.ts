@@ -9,9 +9,6 @@ const [CREATE, GET_CHILDREN, EPHEMERAL_SEQUENTIAL] = [1, 8, 3];
 const FALSE = Buffer.of(0);
 const READABLE_BY_ALL: readonly Field[] = [1, 1, 'world', 'anyone'];
 
-/** The server is no ZooKeeper, or has responded with an error, as it does without authentication. */
-export class ZookeeperError extends Error {}
-
 function encode(field: Field): Buffer {
   if (typeof field === 'string')
     return Buffer.concat([Buffer.byteLength(field), Buffer.from(field)].map(encode));
@@ -29,13 +26,13 @@ export async function* ephemeralNode(socket: Socket, prefix: string) {
       if (done) throw new Error('the connection has ended');
       frame = Buffer.concat([frame, value[0]]);
       const sizeBytes = frame.length < 4 ? 0 : frame.readUInt32BE(0);
-      if (sizeBytes > FRAME_SIZE_BYTES_MAX) throw new ZookeeperError('another program has its port');
+      if (sizeBytes > FRAME_SIZE_BYTES_MAX) throw new Error('another program has its port');
       if (frame.length >= 4 + sizeBytes) return frame.subarray(4);
     }
   };
   const request = async (...fields: Field[]): Promise<Buffer> => {
     const response = await send(1, ...fields);
-    if (response.readInt32BE(12) !== 0) throw new ZookeeperError(`error ${response.readInt32BE(12)}`);
+    if (response.readInt32BE(12) !== 0) throw new Error(`error ${response.readInt32BE(12)}`);
     return response.subarray(16);
   };
   const session = await send(0, Buffer.alloc(8), SESSION_MS, Buffer.alloc(8), '\0'.repeat(16), FALSE);

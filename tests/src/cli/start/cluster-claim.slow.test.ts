@@ -124,6 +124,16 @@ test('a broker with data starts beside another cluster, and the new one reports 
   await fresh.waitForLog(/Another cluster has the same KAFKA_ZOOKEEPER_CONNECT/);
 });
 
+test('a broker does not wait for a ZooKeeper that is still starting, and reports the cluster that it finds later', async () => {
+  // The broker takes this spelling of 127.0.0.1 for the name of another service.
+  address = address.replace('127', '0x7f');
+  zookeeper.nodes.add('pyralog;;1@first:9643;0');
+  zookeeper.server.prependOnceListener('connection', (socket) => socket.destroy());
+  const second = launch('second');
+  expect(await serves(second)).toBe(true);
+  await second.waitForLog(/Another cluster has the same KAFKA_ZOOKEEPER_CONNECT/);
+});
+
 test('a broker starts if ZooKeeper rejects it, and renews its claim when that ends or the connection breaks', async () => {
   zookeeper.errorCode = -102;
   await launch('first').serving();
