@@ -36,6 +36,7 @@ const PREFIX = 'retention-';
 /** Marks a node that has made a statement. It is a real key, because a backup omits unknown ones as possible secrets. */
 const KNOWN = 'node.id';
 const HOURS = 'log.retention.hours';
+const HOUR_MS = 3_600_000;
 /** They decide which records expire together, which a restore must know. */
 const SEGMENT_KEYS: readonly string[] = ['log.roll.ms', 'log.roll.hours', 'log.segment.bytes'];
 
@@ -171,17 +172,20 @@ export function restoredStatements(image: MetadataImage, nodeIds: readonly numbe
   return [...statements].flatMap(([id, values]) => Array.from(values, (one) => statementRecord(id, ...one)));
 }
 
-/** The limits of a partition's segments on its first replica. Compaction joins segments, so only expiry needs their age. */
+/**
+ * The limits of a partition's segments on its first replica. Compaction joins segments, so only expiry needs their age. That is
+ * at least an hour, because a tiny limit may be newer than the records, which would then each get a segment.
+ */
 export function originalSegmentLimits(image: MetadataImage, key: LogKey): LogConfig | undefined {
   const topic = image.topicsById.get(key.topicId);
   if (topic === undefined) return undefined;
   const id = String(topic.partitions[key.partition]!.replicas[0]);
   const broker = new Map([PREFIX + id, '', id].flatMap((name) => [...brokerConfigs(image, name)]));
   const value = (name: string, ofBroker = `log.${name}`) => topic.configs.get(name) ?? broker.get(ofBroker);
-  const ageMs = value('segment.ms', 'log.roll.ms') ?? Number(broker.get('log.roll.hours') ?? 168) * 3_600_000;
+  const ageMs = value('segment.ms', 'log.roll.ms') ?? Number(broker.get('log.roll.hours') ?? 168) * HOUR_MS;
   const expires = (value('cleanup.policy') ?? 'delete').includes('delete');
   return {
-    segmentAgeMsMax: Math.min(expires ? Number(ageMs) : Infinity, Number.MAX_SAFE_INTEGER),
+    segmentAgeMsMax: Math.min(expires ? Math.max(Number(ageMs), HOUR_MS) : Infinity, Number.MAX_SAFE_INTEGER),
     segmentSizeBytesMax: Number(value('segment.bytes') ?? 1 << 30),
   };
 }

@@ -193,13 +193,24 @@ const [ROLL, SIZE, NO_AGE] = ['log.roll.ms', 'log.segment.bytes', Number.MAX_SAF
 test.each<[starts: Values[], ofAll: Values, own: Values, limits: [ageMs: number, sizeBytes: number]]>([
   [[], {}, {}, [7 * DAY_MS, 2 ** 30]],
   [[{ 'log.roll.hours': '24', [SIZE]: '2000000' }], {}, {}, [DAY_MS, 2_000_000]],
-  [[{ 'log.roll.hours': '24', [ROLL]: '5' }], {}, {}, [5, 2 ** 30]],
-  [[{ [ROLL]: '5', [SIZE]: '2000000' }, {}], {}, {}, [7 * DAY_MS, 2 ** 30]],
-  [[{ [ROLL]: '5' }], { [ROLL]: '6' }, {}, [6, 2 ** 30]],
-  [[{ [ROLL]: '5' }], { [ROLL]: '6' }, { 'segment.ms': '7', 'segment.bytes': '3000000' }, [7, 3_000_000]],
+  [[{ 'log.roll.hours': '24', [ROLL]: '5000000' }], {}, {}, [5e6, 2 ** 30]],
+  [[{ [ROLL]: '5000000', [SIZE]: '2000000' }, {}], {}, {}, [7 * DAY_MS, 2 ** 30]],
+  [[{ [ROLL]: '5000000' }], { [ROLL]: '6000000' }, {}, [6e6, 2 ** 30]],
+  [
+    [{ [ROLL]: '5000000' }],
+    { [ROLL]: '6000000' },
+    { 'segment.ms': '7000000', 'segment.bytes': '3000000' },
+    [7e6, 3_000_000],
+  ],
   [[], {}, { 'segment.ms': '9223372036854775807' }, [NO_AGE, 2 ** 30]],
-  [[{ [POLICY]: 'compact' }], {}, { 'segment.ms': '7' }, [NO_AGE, 2 ** 30]],
-  [[{ [POLICY]: 'compact' }], {}, { 'segment.ms': '7', 'cleanup.policy': 'compact,delete' }, [7, 2 ** 30]],
+  [[{ [POLICY]: 'compact' }], {}, { 'segment.ms': '7000000' }, [NO_AGE, 2 ** 30]],
+  [
+    [{ [POLICY]: 'compact' }],
+    {},
+    { 'segment.ms': '7000000', 'cleanup.policy': 'compact,delete' },
+    [7e6, 2 ** 30],
+  ],
+  [[], {}, { 'segment.ms': '1000' }, [3_600_000, 2 ** 30]],
 ])(
   'after the starts %j, with %j for all brokers and %j, segments had the limits %j',
   (starts, ofAll, own, limits) => {
