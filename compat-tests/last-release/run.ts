@@ -27,7 +27,6 @@ import { namesIn, REFERENCE_PAGES } from './names';
 /** What a reader does or sees differently. The changelog has each under "Before you upgrade", unless only a sentence differs. */
 const EDITS: readonly { readonly path: string; readonly from: string; readonly to: string }[] = [
   { path: 'docs/reference/commands.md', from: '| `--retention-hours` |', to: '| |' },
-  { path: 'docs/reference/settings.md', from: '| `cluster.founding.node.id` |', to: '| |' },
 ];
 
 const release = earlierReleases().at(-1)!;
