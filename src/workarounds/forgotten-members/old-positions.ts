@@ -1,7 +1,7 @@
 /**
  * @platformatic/kafka repeats a rejected commit as soon as it has joined again. That position is from before the data went back in
- * time, and would make the group skip records. It gets OFFSET_OUT_OF_RANGE, which the library passes on to the application:
- * after any error of membership, and any retriable one, it would repeat the commit once more.
+ * time, and would make the group skip records. A rejection would end the application's stream, so the position is acknowledged
+ * and left out. If it was valid after all, the group at worst gets some records twice.
  *
  * The library may also have fetched new records at its old position before it learned anything. A stream that never reads the
  * group's offsets needs that commit, so it is only postponed: one that does read them gets the restored ones first.
@@ -41,27 +41,24 @@ export function isWorthPostponing({ topics }: OffsetCommitRequest, context: Requ
   return ages.includes('new') && !ages.includes('old');
 }
 
-/** Rejects the positions that name an earlier leader epoch, and passes the others to `commit`. */
+/** Passes to `commit` only the positions that do not name an earlier leader epoch. */
 export function withoutOldPositions(
   request: OffsetCommitRequest,
   context: RequestContext,
   commit: (rest: OffsetCommitRequest) => Handled<Committed>,
 ): Handled<Committed> {
   const rest: Topic[] = [];
-  const rejected: Committed['topics'][number][] = [];
+  const leftOut: Committed['topics'][number][] = [];
   for (const named of request.topics) {
     const { old = [], other = [] } = Object.groupBy(named.partitions, (position) =>
       ageOf(named, position, context) === 'old' ? 'old' : 'other',
     );
     if (other.length > 0) rest.push({ ...named, partitions: other });
-    const partitions = old.map(({ partitionIndex }) => ({
-      partitionIndex,
-      errorCode: ErrorCode.OFFSET_OUT_OF_RANGE,
-    }));
-    if (partitions.length > 0) rejected.push({ ...named, partitions });
+    const partitions = old.map(({ partitionIndex }) => ({ partitionIndex, errorCode: ErrorCode.NONE }));
+    if (partitions.length > 0) leftOut.push({ ...named, partitions });
   }
   return mapResponse(commit({ ...request, topics: rest }), (response) => ({
     ...response,
-    topics: [...response.topics, ...rejected],
+    topics: [...response.topics, ...leftOut],
   }));
 }

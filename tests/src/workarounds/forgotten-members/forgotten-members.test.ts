@@ -147,10 +147,9 @@ describe('the requests of a forgotten member', () => {
       const codes = topics.flatMap(({ name, partitions }) =>
         partitions.map((one) => [name, errorName(one.errorCode)]),
       );
-      const isPostponed = error === 'COORDINATOR_LOAD_IN_PROGRESS';
-      expect(Object.fromEntries(codes)).toEqual({ t: error, u: isPostponed ? error : 'NONE' });
+      expect(Object.fromEntries(codes)).toEqual({ t: error, u: error });
       // This also reads the offsets, so a commit that is to be repeated must not get here.
-      return isPostponed ? [] : committedOffsets(broker, 'g');
+      return error === 'NONE' ? committedOffsets(broker, 'g') : [];
     }
     let memberEpoch: number;
     let leaderEpoch: number;
@@ -164,25 +163,22 @@ describe('the requests of a forgotten member', () => {
       ({ memberEpoch } = await streamsHeartbeat(0));
     }
 
-    test('a position of an earlier leader epoch is rejected until it has read the offsets', async () => {
+    test('a position of an earlier leader epoch is stored only once it has read the offsets', async () => {
       await rejoin(true);
-      expect(await commitAsStream(leaderEpoch - 1, 'OFFSET_OUT_OF_RANGE')).toEqual(['u-0: 6']);
+      expect(await commitAsStream(leaderEpoch - 1)).toEqual(['u-0: 6']);
       expect(await commitAsStream(leaderEpoch - 1)).toEqual(['t-0: 5', 'u-0: 6']);
     });
 
     test.each([
-      ['platformatic-kafka', 'OFFSET_OUT_OF_RANGE', ['u-0: 6']],
-      ['apache-kafka-java', 'NONE', ['t-0: 5', 'u-0: 6']],
-      ['librdkafka', 'NONE', ['t-0: 5', 'u-0: 6']],
-    ])(
-      'if %s seeks to old records without reading the offsets, it gets %s and stores %j',
-      async (name, error, expected) => {
-        const software = { clientSoftwareName: name, clientSoftwareVersion: '1' };
-        await broker.request(ApiVersionsRequest, ApiVersionsResponse, 3, software);
-        await rejoin(true);
-        expect(await commitAsStream(leaderEpoch - 1, error)).toEqual(expected);
-      },
-    );
+      ['platformatic-kafka', ['u-0: 6']],
+      ['apache-kafka-java', ['t-0: 5', 'u-0: 6']],
+      ['librdkafka', ['t-0: 5', 'u-0: 6']],
+    ])('if %s seeks to old records without reading the offsets, it stores %j', async (name, expected) => {
+      const software = { clientSoftwareName: name, clientSoftwareVersion: '1' };
+      await broker.request(ApiVersionsRequest, ApiVersionsResponse, 3, software);
+      await rejoin(true);
+      expect(await commitAsStream(leaderEpoch - 1)).toEqual(expected);
+    });
 
     test('a position of the present leader epoch is postponed once, and then stored', async () => {
       await rejoin(true);
@@ -199,7 +195,7 @@ describe('the requests of a forgotten member', () => {
 
     test('beside an old position, one of the present leader epoch is stored at once', async () => {
       await rejoin(true);
-      expect(await commitAsStream(leaderEpoch - 1, 'OFFSET_OUT_OF_RANGE', leaderEpoch)).toEqual(['u-0: 6']);
+      expect(await commitAsStream(leaderEpoch - 1, 'NONE', leaderEpoch)).toEqual(['u-0: 6']);
     });
 
     test('nothing is postponed for a client that names no leader epoch', async () => {
