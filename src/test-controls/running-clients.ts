@@ -18,7 +18,7 @@ import type { TestWorld } from './storage';
 
 const OPTION = '--live-clients (liveClients in Node and Java, live_clients in Python)';
 const CLIENTS_SHOWN = 5;
-/** A member that seeks and then pauses never shows its position, so a wait ends with a warning after a third of its timeout. */
+/** A member that seeks and then pauses never shows its position, so that ends a wait with a warning, and never fails it. */
 const POSITION_MS_MIN = 10_000;
 
 export interface RunningClientsOptions {
@@ -178,7 +178,8 @@ export class RunningClients {
       const names = [...new Set(missing.filter(matters).map(partitionName))];
       if (names.length === 0) return { holds: true, state: '' };
       const lack = `no member has begun to read ${listed(names, ', ')}`;
-      const isOver = this.options.nowMs() >= Math.max(startMs, group?.assignedMs ?? 0) + limitMs;
+      const endMs = Math.min(Math.max(startMs, group?.assignedMs ?? 0) + limitMs, startMs + timeoutMs);
+      const isOver = this.options.nowMs() >= endMs;
       if (isOver)
         this.options.warn(
           `Group ${found.group} may skip the next records: ${lack}. A consumer chooses its position only while it is polled`,

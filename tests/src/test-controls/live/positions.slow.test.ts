@@ -6,6 +6,7 @@ import { type ControlledSite, fetchAt, heartbeat, joinShareGroup, onSite, produc
 
 const FIRST = { topic: 'orders', partition: 0 };
 const WARNING = 'may skip the next records';
+const NOT_BEGUN = 'no member has begun to read orders-0';
 
 /** The whole seconds that the wait takes, and whether it has warned. */
 async function outcome(site: ControlledSite, wait = site.controls.waitForStableGroup('g')) {
@@ -60,20 +61,22 @@ test.each([-1, 0])(
       await heartbeat(app, { memberEpoch: -1 });
       await heartbeat(app, { memberId: 'again' });
       await fetchAt(app, [], { sessionEpoch });
-      await expect(site.controls.waitForStableGroup('g', { timeout: '3s' })).rejects.toThrow(
-        'no member has begun to read orders-0',
-      );
+      expect(await site.controls.waitForStableGroup('g', { timeout: '3s' })).toContain(NOT_BEGUN);
     }),
 );
 
-test('a longer timeout gives a slow member more time', () =>
-  onSite(false, async (site) => {
-    await heartbeat(site.connect());
-    expect(await outcome(site, site.controls.waitForStableGroup('g', { timeout: '45s' }))).toEqual([
-      15,
-      true,
-    ]);
-  }));
+test.each([
+  ['waitForStableGroup', '45s', 15],
+  ['waitForStableGroup', '4s', 4],
+  ['waitForZeroLag', '4s', 4],
+] as const)(
+  '%s with a timeout of %s warns after %d s of a member that is not polled',
+  (wait, timeout, seconds) =>
+    onSite(false, async (site) => {
+      await heartbeat(site.connect());
+      expect(await outcome(site, site.controls[wait]('g', { timeout }))).toEqual([seconds, true]);
+    }),
+);
 
 test('a share group has not started before the broker has chosen its offsets', () =>
   onSite(false, async (site) => {
@@ -82,9 +85,7 @@ test('a share group has not started before the broker has chosen its offsets', (
     // The assignment follows when the partition has been initialized.
     await site.pass(2_000);
     await joinShareGroup(app);
-    await expect(site.controls.waitForStableGroup('g', { timeout: '3s' })).rejects.toThrow(
-      'no member has begun to read orders-0',
-    );
+    expect(await site.controls.waitForStableGroup('g', { timeout: '3s' })).toContain(NOT_BEGUN);
   }));
 
 test.each([1, 2, 3, 4, 5, 6])('a record that is sent after a wait is not skipped (seed %d)', (seed) =>
