@@ -131,6 +131,8 @@ export interface OffsetToCommit {
   readonly partition: number;
   readonly offset: number;
   readonly metadata?: string | null;
+  /** Where the broker supports it, this keeps a late commit from reaching a new topic of the same name. */
+  readonly topicId?: string | undefined;
 }
 
 /** @throws ResponseError  for the first rejected partition. */
@@ -141,32 +143,35 @@ export async function commitOffsets(
   { generationId, memberId }: GroupMembership = noMembership,
   timeoutMs = cluster.timeoutMs,
 ): Promise<void> {
-  const byTopic = new Map<
-    string,
-    { partitionIndex: number; committedOffset: number; committedMetadata: string }[]
-  >();
-  for (const { topic, partition, offset, metadata } of offsets) {
-    const list = byTopic.get(topic) ?? [];
-    byTopic.set(topic, list);
-    list.push({ partitionIndex: partition, committedOffset: offset, committedMetadata: metadata ?? '' });
-  }
+  const topics = Array.from(
+    Map.groupBy(offsets, ({ topic }) => topic),
+    ([name, own]) => ({
+      name,
+      topicId: own[0]!.topicId,
+      partitions: own.map(({ metadata, offset, partition }) => ({
+        partitionIndex: partition,
+        committedOffset: offset,
+        committedMetadata: metadata ?? '',
+      })),
+    }),
+  );
+  // From version 10 on topics are named by id.
+  const versionMax = topics.every(({ topicId }) => topicId !== undefined) ? 10 : 9;
   const commit = async (): Promise<void> => {
     const { connection } = await cluster.findCoordinator('group', group);
     const response = await connection.send(
-      // From version 10 on topics are named by id.
-      { request: OffsetCommitRequest, response: OffsetCommitResponse, versionMax: 9 },
-      {
-        groupId: group,
-        generationIdOrMemberEpoch: generationId,
-        memberId,
-        topics: [...byTopic].map(([name, partitions]) => ({ name, partitions })),
-      },
+      { request: OffsetCommitRequest, response: OffsetCommitResponse, versionMax },
+      { groupId: group, generationIdOrMemberEpoch: generationId, memberId, topics },
     );
-    for (const { name, partitions } of response.topics) {
+    for (const { name, partitions, topicId } of response.topics) {
+      const topic = name || topics.find((one) => one.topicId === topicId)?.name;
       for (const { partitionIndex, errorCode } of partitions) {
         const isActive = errorCode === ErrorCode.UNKNOWN_MEMBER_ID && generationId < 0;
         const message = isActive ? 'the group has members; stop them first' : null;
-        check(errorCode, `Group ${group}, topic ${name}, partition ${partitionIndex}`, message);
+        // Unlike the error for an id, that for a name is not retried.
+        const code =
+          errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode;
+        check(code, `Group ${group}, topic ${topic}, partition ${partitionIndex}`, message);
       }
     }
   };

@@ -413,9 +413,13 @@ export class ManagedConsumer {
     // The offsets of a group without members expire unless they are committed again.
     const due = () => (this.#subscription === null ? this.#assigned.positions : this.#assigned.uncommitted);
     if (!this.#options.isAutoCommit || this.#member === null || due().length === 0) return;
-    // A commit names its topics, so it would also apply to one that has replaced them.
+    // A broker before Kafka 4.2 takes only the names of topics, so a commit would also apply to one that has replaced them.
     await this.#refresh();
-    await this.#commit(due(), timeoutMs);
+    const offsets = due().map((position) => {
+      const id = this.#topics.idOf(position);
+      return id === null ? position : { ...position, topicId: uuidOf(id) };
+    });
+    await this.#commit(offsets, timeoutMs);
   }
 
   /** false: the consumer has lost its membership. */
