@@ -180,16 +180,20 @@ test('no batch is repeated or started for a client that has gone, and will send 
 });
 
 test.each([1, 2, 3])(
-  'batches that have failed together are repeated in their order, seed %i',
+  'batches that fail one after the other are repeated in their order, seed %i',
   async (seed) => {
     const cluster = await start({ seed });
     const producer = await OldClient.connect(cluster, 4);
     await producer.write('first');
+    // The rejections of the old leader reach the gateway at several times, and before it hears of the new one.
+    const { network, random } = cluster.world;
+    network.shape('10.0.0.1', '10.0.0.4', { bytesPerSecond: 1e9, delayMs: 7 });
+    network.shape('10.0.0.2', '10.0.0.4', { bytesPerSecond: 1e9, delayMs: 100 });
+    cluster.replicaOn(1)!.transferLeadership(2);
     const texts = Array.from({ length: 20 }, (_, at) => `r${at}`);
-    cluster.crash(1);
     for (const text of texts) {
       producer.send(text);
-      await cluster.pass(cluster.world.random.exponential(3));
+      await cluster.pass(random.exponential(2));
     }
     expect(await producer.results()).toEqual(texts.map((_, at) => at + 1));
   },
@@ -360,6 +364,16 @@ test('a quota slows down batches with acks 0, drops none, and takes little memor
   cluster.replicaOn(1)!.transferLeadership(2);
   await cluster.eventually(() => cluster.replicaOn(2)!.highWatermark === 3, 100_000);
   expect(await cluster.read()).toBe(texts.join(' '));
+});
+
+test('a batch that is never repeated outlasts a long throttle time in its tunnel', async () => {
+  const cluster = await start();
+  await setQuota(cluster, { producer_byte_rate: 2_000 });
+  const producer = await OldClient.connect(cluster, 4);
+  for (const text of ['a'.repeat(100_000), 'b'])
+    producer.send(text, { acks: 0, leaderEpoch: -1, timeoutMs: 1_000 });
+  await cluster.eventually(() => cluster.replicaOn(1)!.highWatermark === 2, 50_000);
+  expect(producer.client.isClosed).toBe(false);
 });
 
 test('a transaction works through any broker, and only in the partitions that it has added', async () => {
