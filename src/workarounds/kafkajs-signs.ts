@@ -28,10 +28,13 @@ const SARAMA_TIMEOUT_MS = 10_000;
 export class Signs {
   /** False: the client has greeted as KafkaJS never does, so no broker has given it a gateway. */
   mayHaveGateway = true;
+  /** Java greets on every connection, whereas KafkaJS and Sarama, which use no fetch sessions, may not. */
+  hasGreeted = false;
   /** Whether all those requests had the versions of KafkaJS; null before the first one. */
   #hasItsVersions: boolean | null = null;
 
   noteApiVersions(apiVersion: number): void {
+    this.hasGreeted = true;
     this.mayHaveGateway &&= apiVersion === KafkaJsVersion.apiVersions;
     this.#note(apiVersion === KafkaJsVersion.apiVersions);
   }

@@ -150,6 +150,7 @@ export class KafkaJsWorkaround implements Workaround {
     const { connection, header } = context;
     // The path of all current clients has no further call.
     if (connection.client?.software) return inner.handle(request, context);
+    if (header.apiVersion !== KafkaJsVersion.produce) return this.#store(inner, request, context);
     const isTunnel = maybeNoteTunnel(connection);
     const hasGateway = isTunnel || this.#cluster?.gateways.knows(context) === true;
     if (!this.#clientOf(context).signs.isKafkaJs(request, header, hasGateway))
@@ -213,7 +214,8 @@ export class KafkaJsWorkaround implements Workaround {
       hasLeaderEpochs(request, layouts.fetch)
     ) {
       // A session cannot be forwarded, and its client would keep it when this broker becomes its gateway.
-      const mayGetGateway = client.signs.mayHaveGateway && header.apiVersion <= JAVA_FETCH_VERSION;
+      const { hasGreeted, mayHaveGateway } = client.signs;
+      const mayGetGateway = hasGreeted && mayHaveGateway && header.apiVersion <= JAVA_FETCH_VERSION;
       const declines = mayGetGateway && request.sessionEpoch === 0;
       return inner.handle(declines ? { ...request, sessionEpoch: -1 } : request, context);
     }
