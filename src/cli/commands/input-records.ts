@@ -1,6 +1,7 @@
 /** Parses records from standard input: lines of text, or with `--json` the records of a seed file. */
 
 import type { NewHeader } from '../../../protocol/batch';
+import { textOf } from '../../client/cdc/json-fields';
 import {
   dataFields,
   expectFields,
@@ -18,7 +19,7 @@ import type { NumberedRecord } from '../../client/produce/upload';
 import { InputError, Utf8Stream } from '../../text/encoding';
 import type { Framing } from '../../text/framing-names';
 import { type JsonItem, JsonStream } from '../../text/json-stream';
-import { jsonBytesOf } from '../../text/json-syntax';
+import { jsonBytesOf, knownText } from '../../text/json-syntax';
 import type { Ranges } from '../../text/ranges';
 import { wrongUnitOf } from '../../text/time';
 import { LineSplitter, TextLines } from './lines';
@@ -41,6 +42,8 @@ export interface InputOptions {
 
 /** The position of a text record is its line. JSON records are counted from 1. */
 export interface InputRecord extends NumberedRecord {
+  /** The topic that the input names for this record. */
+  readonly source?: string | undefined;
   /** What a decoded record says about its stored form. */
   readonly stored?: Readonly<Record<'key' | 'value', { framing: Framing | null; message: string | null }>>;
 }
@@ -74,6 +77,8 @@ export class InputRecords {
   #heldSizeBytes = 0;
   #line = 0;
   #jsonCount = 0;
+  /** The topic of the last record, which is usually that of the next. */
+  #sources: readonly string[] = [];
   #noun: 'line' | 'record' = 'line';
   /** Whether a line may contain a carriage return. */
   #mayHaveReturn = false;
@@ -193,6 +198,9 @@ export class InputRecords {
       }
       const record = recordOf(fields, nowMs, (kind, message) => this.#warnOnce(kind, line, message));
       const { partition } = record;
+      const topic = fields.get('topic');
+      if (topic?.kind === 'string')
+        this.#sources = [(topic.isVerbatim && knownText(topic, this.#sources)) || textOf(topic)];
       const bytesOf = (side: 'key' | 'value'): Buffer | null => {
         const own = fields.get(side);
         if (this.#options.encoded?.includes(side))
@@ -210,6 +218,7 @@ export class InputRecords {
       const copy = {
         timestamp: this.#options.timestamp ?? record.timestamp,
         partition,
+        source: topic?.kind === 'string' ? this.#sources[0] : undefined,
         key,
         value,
         headers,

@@ -105,7 +105,7 @@ test('what consume --json prints becomes the same record', () => {
     recordJson({ ...record, topic: 't', offset: 9, leaderEpoch: 0, isAppendTime: false }).trim(),
   );
   expect(read(lines, { json: true })).toEqual(
-    records.map((record, at) => ({ ...record, line: at + 1, position: at + 1 })),
+    records.map((record, at) => ({ ...record, line: at + 1, position: at + 1, source: 't' })),
   );
 });
 
