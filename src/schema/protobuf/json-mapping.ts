@@ -89,7 +89,7 @@ function convertMessage(value: unknown, type: DescMessage, conversion: Conversio
     if (conversion.isInput && held !== undefined && url !== TYPE_URL_PREFIX + held.typeName)
       throw new PayloadError(`the "@type" of an Any must be ${TYPE_URL_PREFIX}${held.typeName}`);
     if (held === undefined || held.typeName === DECIMAL) return value;
-    // An Any is no column.
+    // The fields inside an Any are not columns, so they keep Protobuf's own JSON form.
     if (isRow) return convertMessage(value, type, { ...conversion, isRow: false });
     if (held !== type && !WRAPPERS.has(held.typeName)) return convertMessage(value, held, conversion);
     return mapMembers(value, (member, key) =>

@@ -90,7 +90,7 @@ export class Audience {
     const java = ['java', JAVA_LOG, ...virtualMachine('kafka-2.0'), `${FOLDER}/OldConsumers.java`];
     const python = [pythonOf('old-clients'), '-B', `${FOLDER}/old_consumers.py`];
     this.#all = [
-      // So many that each broker is the gateway of some.
+      // With six consumers, each broker is the gateway of at least one.
       new Consumers('Java 2.0', 6, [...java, bootstrap, TOPIC]),
       new Consumers('kafka-python 2.0', 2, [...python, bootstrap, TOPIC]),
     ];

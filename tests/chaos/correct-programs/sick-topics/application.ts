@@ -102,7 +102,7 @@ export class Application {
     }
   }
 
-  /** @param backlogBatchCount  So many must each consumer of a backlog have read. */
+  /** @param backlogBatchCount  The number of batches that each consumer of a backlog must have read. */
   isDone(backlogBatchCount: number): boolean {
     if (this.#errors.size > 0) return true;
     const labels = this.#expectedLabels();

@@ -69,7 +69,7 @@ const caseOf = (client: Client, sickness: string, phase: Phase, more: Partial<Ca
   ...more,
 });
 
-/** The size of records whose sum the quota allows in so many seconds. */
+/** The size of each record, if all records together are to use up this many seconds of the quota. */
 const sizeFor = (seconds: number): number => (seconds * QUOTA_BYTES_PER_S) / STEP_COUNT;
 
 const CASES: readonly Case[] = [

@@ -60,4 +60,5 @@ createInterface(process.stdin)
       report({ clientId: command.clientId, kind: 'crashed', error: message }),
     );
   })
+  // The open connections of the clients would keep this process alive after the test has ended.
   .on('close', () => process.exit(0));

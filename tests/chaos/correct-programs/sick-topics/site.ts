@@ -43,7 +43,7 @@ interface SiteOptions {
 }
 
 interface RunOptions {
-  /** So many batches each consumer of a backlog reads at least. */
+  /** The minimum number of batches that each consumer of a backlog reads. */
   readonly backlogBatchCount?: number;
   /** Called before the clients start. */
   readonly prepare?: (clientIds: readonly string[]) => Promise<void>;
